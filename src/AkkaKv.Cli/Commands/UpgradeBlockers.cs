@@ -9,17 +9,14 @@ internal static class UpgradeBlockers
     /// <summary>With fewer replicas, the others are no majority while one is stopped.</summary>
     private const int ReplicasMin = 3;
 
-    /// <summary>The newest format level of the last release. This release runs beside that one only at this level.</summary>
-    public const int LastReleaseLevel = 5;
+    /// <summary>The newest format level of this release.</summary>
+    private const int OwnLevel = 6;
 
     /// <summary>A node of this release would refuse to start beside one of an earlier release.</summary>
     public static IEnumerable<string> OfFormats(FormatStatus formats)
     {
-        if (formats.Level < LastReleaseLevel)
-        {
-            yield return $"The cluster is at format level {formats.Level}, so it cannot be upgraded node by node. "
-                + $"Reach level {LastReleaseLevel} with the last release first, or stop all members and then upgrade them.";
-        }
+        if (formats.Newest is null or < OwnLevel)
+            yield return "The cluster runs an earlier release, so it cannot be upgraded node by node. Stop all members for the upgrade.";
     }
 
     public static string[] Of(ClusterStatus cluster, IReadOnlyList<NodeAnswer> answers, DateTimeOffset now) =>

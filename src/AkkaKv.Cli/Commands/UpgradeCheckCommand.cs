@@ -7,7 +7,7 @@ using AkkaKv.Client.Reports;
 
 namespace AkkaKv.Cli.Commands;
 
-/// <summary><c>akkakv cluster upgrade-check</c>: the members' versions, and whether a node may be stopped or rolled back.</summary>
+/// <summary><c>akkakv cluster upgrade-check</c>: the members' versions, and whether a node may be stopped.</summary>
 internal sealed class UpgradeCheckCommand(Terminal terminal, ConnectionFlags connection)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
@@ -34,19 +34,12 @@ internal sealed class UpgradeCheckCommand(Terminal terminal, ConnectionFlags con
         {
             var table = new TextTable(["NODE", "VERSION"], [.. nodes.Select(node => new[] { node.Name, node.Version ?? "unknown" })]);
             string verdict = isSafe ? "You may stop one node now. Check again before the next." : "Do not stop a node now.";
-            string[] notes = [.. LinesOf(formats), .. findings.Blockers.Select(blocker => $"! {blocker}"), verdict];
+            string level = $"Format level {formats.Level}. {formats.Waiting}".TrimEnd();
+            string[] notes = [level, .. findings.Blockers.Select(blocker => $"! {blocker}"), verdict];
             ReportPrinter.Print(terminal, new TextReport([], table, notes));
         }
 
         return isSafe ? ExitCode.Ok : ExitCode.Refused;
-    }
-
-    private static IEnumerable<string> LinesOf(FormatStatus formats)
-    {
-        string rollback = formats.CanRollBack ? "still possible" : "no longer possible";
-        yield return $"Format level {formats.Level}: a rollback is {rollback}. {formats.Waiting}".TrimEnd();
-        if (formats.CanRollBack && formats.Level < formats.Newest)
-            yield return $"That ends when all members are upgraded, unless one of them has Cluster:FormatLevelMax={formats.Level}.";
     }
 
     // The endpoint may be the node that restarts, so its absence does not end the wait.
@@ -73,19 +66,13 @@ internal sealed class UpgradeCheckCommand(Terminal terminal, ConnectionFlags con
         if (!(await client.Diagnostics.MembersAsync(cancellation)).TryGetValue(out IReadOnlyList<MemberInfo>? members, out error))
             return error;
         NodeAnswer[] answers = await MemberInquiry.AllAsync(client, members, cancellation);
-        FormatStatus formats = FormatsOf(cluster);
+
+        // A node of an earlier release reports on a rollback to the release before its own. The first release reports no level.
+        FormatStatus formats = (cluster.Formats ?? new(Level: 1, Required: 1, CanRollBack: false, "")) with { CanRollBack = false };
         IEnumerable<string> ofLevel = cluster.ClusterId.Length > 0 ? UpgradeBlockers.OfFormats(formats) : [];
         string[] blockers = [.. ofLevel, .. UpgradeBlockers.Of(cluster, answers, terminal.Time.GetUtcNow())];
         return new Findings(answers, blockers, formats);
     }
-
-    // A node of the last release reports on a rollback to the release before its own. The first release reports no level.
-    private static FormatStatus FormatsOf(ClusterStatus cluster) => cluster.Formats switch
-    {
-        null => new(Level: 1, Required: 1, CanRollBack: false, ""),
-        { Level: UpgradeBlockers.LastReleaseLevel, Newest: UpgradeBlockers.LastReleaseLevel } same => same with { CanRollBack = true },
-        { } formats => formats,
-    };
 
     private static async Task<NodeVersion> VersionAsync(AkkaKvClient client, NodeAnswer answer, CancellationToken cancellation) => new(
         answer.Member.Name,

@@ -8,19 +8,19 @@ internal readonly record struct TransactionTraits
     /// <summary>Its client was blocked, and already holds the key that has woken it.</summary>
     public bool IsWoken { get; init; }
 
-    /// <summary>Its client has changed the quorums or the timeout. A group has only one of each.</summary>
+    /// <summary>Its client has changed the quorums or the timeout. It then runs on its own node.</summary>
     public bool HasOwnOptions { get; init; }
 
     /// <summary>Its request is too large to be sent to another node.</summary>
     public bool IsLarge { get; init; }
 
-    /// <summary>It chooses commands from replies, and has a log. So it runs at its leader, also if it has only one object.</summary>
+    /// <summary>It chooses commands from replies, so it runs at its leader, also if it has only one object.</summary>
     public bool HasRounds { get; init; }
 
     /// <summary>Its client repeats a retryable error by itself. So it has one timeout, and waits for no majority.</summary>
     public bool ClientRepeats { get; init; }
 
-    /// <summary>It is a request on registers. Its keys never change, and a proposer's old copy may refuse its first write.</summary>
+    /// <summary>It is a request on registers. Its keys never change.</summary>
     public bool IsOnRegisters { get; init; }
 
     /// <summary>Later attempts may raise <see cref="AttemptOptions.ReplyBytesMax"/> up to this size.</summary>
@@ -35,10 +35,7 @@ internal sealed record AttemptOptions(RequestOptions Options, DateTimeOffset Beg
     /// <summary>A transaction with a larger program or result runs on its client's node, which has reserved memory for it.</summary>
     public const int ProgramBytesMax = 256 << 10;
 
-    /// <summary>It only reads, holds no key, and fails if one changes.</summary>
-    public bool IsOptimistic { get; init; }
-
-    /// <summary>It reads a majority for each key at once.</summary>
+    /// <summary>An earlier attempt has failed.</summary>
     public bool IsRepeated { get; init; }
 
     /// <summary>It goes through large collections in pieces.</summary>
@@ -47,29 +44,20 @@ internal sealed record AttemptOptions(RequestOptions Options, DateTimeOffset Beg
     /// <summary>Larger replies to one call give <see cref="KvErrorCode.ObjectTooLarge"/>.</summary>
     public long ReplyBytesMax { get; init; } = 1 << 20;
 
-    /// <summary>The distinct keys that it will probably use. The primary of the first one runs its <see cref="Program"/>.</summary>
+    /// <summary>The distinct keys that it will probably use. The leader of the first one runs its <see cref="Program"/>.</summary>
     public EntryKey[] Keys { get; init; } = [];
 
     /// <summary>It chooses each command from the replies so far.</summary>
     public bool IsInteractive { get; init; }
 
-    /// <summary>Copies of its values would save it no message.</summary>
-    public bool IsBlind { get; init; }
-
     /// <summary>It may share its commit and defer its writes, so it must run again alone after a refusal.</summary>
     public bool MayShare { get; init; }
 
-    /// <summary>The primary of its first key may run it, so it gets a <see cref="Program"/> if it has one.</summary>
+    /// <summary>The leader of its first key may run it, so it gets a <see cref="Program"/> if it has one.</summary>
     public bool MayForward { get; init; }
 
     /// <summary>What the facade of another node needs to run it; empty when it must run here.</summary>
     public ReadOnlyMemory<byte> Program { get; init; }
-
-    /// <summary>Its program may write, and names one key. It saves a round trip, and its outcome is unknown if its primary dies.</summary>
-    public bool WritesOneKey { get; init; }
-
-    /// <summary>Its keys are registers. The result of its commit ends with their versions.</summary>
-    public bool ReportsVersions { get; init; }
 
     /// <summary>The node's handle of a forwarded program; null for a client of this node.</summary>
     public object? Origin { get; init; }

@@ -26,13 +26,13 @@ public enum WriteOrder
     /// <summary>It replaces the values that its context covers, and keeps all others as siblings. The default.</summary>
     Concurrent = 0,
 
-    /// <summary>It takes its turn at the key's primary, and replaces all values. It needs no context.</summary>
+    /// <summary>It takes its turn at the key's leader, and replaces all values. It needs no context.</summary>
     /// <remarks>Without a majority, or with its own N, it still succeeds. A concurrent write is then its sibling.</remarks>
     Replace = 1,
 
     /// <summary>
     /// As <see cref="Replace"/>, if the key is as the read of its context has found it; without a context, if the key has no value.
-    /// Otherwise the error is <see cref="KvErrorCode.PreconditionFailed"/>: read again. A change of the primary can cause that too.
+    /// Otherwise the error is <see cref="KvErrorCode.PreconditionFailed"/>: read again. A change of the leader can cause that too.
     /// Without a majority it is refused.
     /// </summary>
     IfUnchanged = 2,

@@ -3,7 +3,7 @@ using System.Globalization;
 
 namespace AkkaKv.Api;
 
-/// <summary>The replicas of each key in each datacenter, as in <c>east=3,west=2</c>. Primaries prefer the earlier ones.</summary>
+/// <summary>The replicas of each key in each datacenter, as in <c>east=3,west=2</c>. Leaders prefer the earlier ones.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)] // Public only because types of the core have it in their signatures.
 public sealed record DatacenterLayout
 {

@@ -4,7 +4,7 @@ namespace AkkaKv.Api;
 /// <remarks>Its exceptions end the script.</remarks>
 internal delegate ReadOnlyMemory<byte> KeyScriptCall(byte[][] parts, bool isResp3);
 
-/// <summary>Runs a script within a handler of its key's primary. It never waits, and has no effect but by its calls.</summary>
+/// <summary>Runs a script within a handler of its key's leader. It never waits, and has no effect but by its calls.</summary>
 /// <param name="program">The script's hash, its arguments, and the grants of its user.</param>
 /// <param name="call">Runs its commands.</param>
 internal delegate KeyScriptResult KeyScriptRunner(byte[] program, KeyScriptCall call);

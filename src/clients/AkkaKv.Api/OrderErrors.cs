@@ -52,11 +52,6 @@ internal static class OrderErrors
         "No primary of the key began the write in time. Nothing was changed. Retry.",
         Retryable: true);
 
-    public static KvError Overtaken() => new(
-        KvErrorCode.QuorumNotReached,
-        "The key's primary did not take this command, and a later one of the pipeline may have run. This one has changed nothing. Retry.",
-        Retryable: true);
-
     public static KvError NotConfirmed(string primary) => new(
         KvErrorCode.QuorumNotReached,
         $"The key's primary {primary} did not confirm that enough owners have the write. It may still take effect. Read the key before "

@@ -56,12 +56,6 @@ internal static class StrongErrors
         $"The ids and results of the key's requests in the last minute exceed {bytesMax} bytes. Nothing was changed. Retry later.",
         Retryable: true);
 
-    public static KvError Recovering(string node) => NodeErrors.NotServing(
-        node, $"{node} has a new data directory, and does not vote on a strong key until it has caught up with all other owners.")
-        with { Cause = KvErrorCause.Recovering };
-
-    public static KvError NotOwner(string node) => NodeErrors.NotServing(node, $"The members are changing, and {node} is no owner now.");
-
     public static KvError CannotVote(string node) =>
         NodeErrors.NotServing(node, $"{node} cannot read or write its copy of the key. 'akkakv status' shows the state of its disk.");
 

@@ -3,7 +3,7 @@ namespace AkkaKv.Api;
 /// <summary>The failures of transactions on several keys.</summary>
 internal static class TransactionErrors
 {
-    /// <summary>One instance, by which a primary recognizes the requests that have met an intent.</summary>
+    /// <summary>One instance, by which a leader recognizes the requests that have met an intent.</summary>
     public static KvError Unsettled { get; } =
         new(KvErrorCode.Busy, "A transaction is using the key, and did not end in time. Nothing was changed. Retry.", Retryable: true);
 

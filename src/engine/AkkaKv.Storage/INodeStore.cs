@@ -143,9 +143,6 @@ public sealed record StoreStatus(
     /// <summary>The number of pages of large values.</summary>
     public long PageKeys { get; init; }
 
-    /// <summary>The entries and heads of replicated logs in its files.</summary>
-    public long LogRecords { get; init; }
-
     /// <summary>When the last purge of the log ended, in Unix milliseconds; 0 for none.</summary>
     public long PurgedAtMillis { get; init; }
 

@@ -83,7 +83,6 @@ public sealed class LogStore : INodeStore
         CutBytes: _log.CutBytes,
         PrepareFault: _log.Engine.PrepareFault)
     {
-        LogRecords = _log.Indexes.Sum(static index => index.Of(StoreSpace.Entries).Count),
         SlowCommits = _committer.SlowCommits,
         LastSlowCommits = _committer.LastSlowCommits,
         Compaction = _compactor.Status,

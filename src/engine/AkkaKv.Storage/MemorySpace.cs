@@ -63,7 +63,7 @@ internal sealed class MemorySpace(StoreOptions options, StoreContents contents)
         if (write.FreesSpace)
             return Bytes < _limit + (Reserve / 2);
 
-        // A strong key cannot be read until a majority has the value that its proposer has stored.
+        // A strong key has no other way than its majority, so its copies get more room.
         return write.IsCopy && BindingBytes < _limit + (_limit / (write.Key.IsStrong ? 8 : 16));
     }
 

@@ -24,26 +24,20 @@ internal record struct PipelinedCommand(byte[] Key, byte[][] Parts)
     public long ObjectBytes { get; set; }
 }
 
-/// <summary>Runs commands of Redis and memcached at the primary of their key.</summary>
+/// <summary>Runs commands of Redis and memcached at the leader of their key.</summary>
 internal interface ICommandStore
 {
     /// <summary>True while this node records the events of its writes for a watcher.</summary>
     bool IsWatched { get; }
 
-    /// <summary>True from format level 6 on. No member runs the previous release then, and none can return to it.</summary>
-    bool IsUpgraded { get; }
-
-    /// <summary>They follow the memory of this node, and the format level of the cluster.</summary>
+    /// <summary>They follow the memory of this node.</summary>
     TransactionLimits TransactionLimits { get; }
-
-    /// <summary>True when a transaction of writes reaches its leader as they are, and needs no program for that.</summary>
-    bool UsesLog { get; }
 
     /// <summary>False where a read of one key asks only one replica.</summary>
     bool OrdersReads(string bucket, RequestOptions options);
 
     /// <summary>Runs the attempts of a transaction.</summary>
-    /// <returns>The final error, and whether it ends a wait for a primary or a majority. No error after a success.</returns>
+    /// <returns>The final error, and whether it ends a wait for a leader or a majority. No error after a success.</returns>
     ValueTask<(KvError? Error, bool IsOutage)> TransactAsync(
         ITransactionBody body, TransactionTraits traits, AttemptOptions options, TimeProvider clock);
 
@@ -70,6 +64,6 @@ internal interface ICommandStore
     /// <summary>Lets other nodes send their transactions to this one, until it stops. It is called once.</summary>
     void Serve(ProgramRunner run);
 
-    /// <summary>Lets the primaries of this node run scripts on one key. A node inside a program never does. It is called once.</summary>
+    /// <summary>Lets the leaders of this node run scripts on one key. A node inside a program never does. It is called once.</summary>
     void ServeKeyScripts(KeyScriptRunner run);
 }

@@ -27,7 +27,7 @@ internal interface IFacadeHost
 
     IFacadeHandler? Facade { get; set; }
 
-    /// <summary>For each partition that one of these nodes owns: the first of them that would try to be its primary.</summary>
+    /// <summary>For each partition that one of these nodes owns: the first of them that would try to be its leader.</summary>
     IEnumerable<string> PreferredPrimariesAmong(IReadOnlyCollection<string> nodes);
 
     /// <summary>What the commands of database 0 can do if only these nodes reach each other.</summary>

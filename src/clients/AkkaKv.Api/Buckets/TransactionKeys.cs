@@ -99,7 +99,7 @@ internal sealed class TransactionKeys(IAkkaKvClient client, Func<EntryKey, Task<
         {
             _hasEnded = true;
 
-            // The primary of the first key runs the request. Transactions on a key that exists meet there, and share commits.
+            // The leader of the first key runs the request. Transactions on a key that exists meet there, and share commits.
             return [.. _keys.Select(one => StepOf(one.Key, one.Value, writes)).OfType<StrongStep>()
                 .OrderBy(static step => (step.Kind == StepKind.Check, step.IfVersion is null or 0))];
         }

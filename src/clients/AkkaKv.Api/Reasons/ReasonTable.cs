@@ -10,9 +10,6 @@ internal static class ReasonTable
             .SelectMany(type => type.GetMethods(BindingFlags.Public | BindingFlags.Static | BindingFlags.DeclaredOnly))
             .ToDictionary(method => method.Name, StringComparer.Ordinal);
 
-    /// <summary>The methods that make these reasons, by kind.</summary>
-    public static IReadOnlyDictionary<string, MethodInfo> All => Kinds;
-
     /// <returns>Null when this release does not know the kind, or knows it with other facts.</returns>
     public static Reason? Find(string kind, object?[] facts)
     {

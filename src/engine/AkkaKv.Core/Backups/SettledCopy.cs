@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using AkkaKv.Core.Holds;
+using AkkaKv.Core.Intents;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Ring;

@@ -14,7 +14,7 @@ public sealed record SettleResponse(KvError? Error) : Message;
 /// </remarks>
 internal sealed class SettledRead(RequestPlan plan, ReadPolicy policy, long beganUnder, TimeSpan deadline) : Actor
 {
-    // A read that promises no recent value does not depend on a primary.
+    // A read that promises no recent value does not depend on a leader.
     private bool MayBeOld => !plan.Quorum.Strict || plan.IsLocalRead || plan.Quorum.R <= plan.Quorum.N / 2;
 
     /// <summary>Takes over the request of a read, unless that is the second one.</summary>
@@ -29,8 +29,7 @@ internal sealed class SettledRead(RequestPlan plan, ReadPolicy policy, long bega
     public override void Start(IActorContext context)
     {
         TimeSpan timeLeft = deadline - context.Now;
-        ActorRole settler = plan.Ring.Topology.Generation > 0 ? ActorRole.Origin : ActorRole.Transactions;
-        context.Send(plan.Gateway with { Role = settler }, new SettleRequest(plan.Key, context.Self));
+        context.Send(plan.Gateway with { Role = ActorRole.Origin }, new SettleRequest(plan.Key, context.Self));
         context.StartTimer(timeLeft > TimeSpan.Zero ? timeLeft : TimeSpan.Zero, new SettleResponse(TransactionErrors.Unsettled));
     }
 

@@ -36,18 +36,12 @@ internal sealed class LossWatch
     /// <returns>True when the loss has changed since the last call.</returns>
     public bool Publish(IActorContext context, DirectoryView view, CopyLoss loss)
     {
-        // All partitions get it, because the list names only those of the last day.
-        for (ulong partition = 0; loss.Round > _published.Round && partition < (ulong)view.Configuration.Partitions; partition++)
+        if (loss.Round > _published.Round)
         {
-            context.Send(new Address(view.Self, ActorRole.Replica, partition), new FloorsRaised(loss.Floors) { IsOfLoss = true });
-            if (view.Configuration.Generation == 0)
-                context.Send(new Address(view.Self, ActorRole.Order, partition), new FloorsRaised(loss.Floors));
+            foreach (ActorRole role in (ReadOnlySpan<ActorRole>)[ActorRole.Groups, ActorRole.History])
+                context.Send(new Address(view.Self, role, 0), new FloorsRaised(loss.Floors) { IsOfLoss = true });
         }
 
-        if (loss.Round > _published.Round && view.Configuration.Generation > 0)
-            context.Send(new Address(view.Self, ActorRole.Groups, 0), new FloorsRaised(loss.Floors) { IsOfLoss = true });
-        if (loss.Round > _published.Round)
-            context.Send(new Address(view.Self, ActorRole.History, 0), new FloorsRaised(loss.Floors) { IsOfLoss = true });
         NodeId[] uninformed =
             [.. view.Others.Where(peer => peer.Table.Loss.Round < loss.Round).Select(static peer => peer.Node)];
         if (!uninformed.SequenceEqual(_uninformed))

@@ -107,7 +107,7 @@ internal sealed class EvictionActor(EvictionScope scope, GatewayOptions gateway)
         Review(context);
     }
 
-    // Commands go to the primary. Plain requests prefer the first owners, and a bucket's own N may leave out the others.
+    // Commands go to the leader. Plain requests prefer the first owners, and a bucket's own N may leave out the others.
     private void Rank(IActorContext context)
     {
         _ranks = null;

@@ -31,7 +31,7 @@ internal sealed class EvictionCoordinator(List<StoreKey> keys, RingSnapshot ring
         Address gateway = evictor with { Role = ActorRole.Gateway };
         foreach (StoreKey key in keys)
         {
-            // The primary orders the writes of these buckets, so its delete follows all of them without a read.
+            // The leader orders the writes of these buckets, so its delete follows all of them without a read.
             var name = new EntryKey(key.Bucket, key.Name);
             if (RedisDatabases.TakesCommands(name.Bucket))
                 context.Send(gateway, new GatewayDeleteRequest(name, Context: null, AsCommand, context.Self, key));

@@ -2,7 +2,7 @@ using AkkaKv.Core.Kernel;
 
 namespace AkkaKv.Core.Eviction;
 
-/// <summary>The deletes under way for one rank. Each rank has its own, so that a lost primary does not stop the others.</summary>
+/// <summary>The deletes under way for one rank. Each rank has its own, so that a lost leader does not stop the others.</summary>
 internal sealed class EvictionWindow
 {
     // Evictions compete with the writes in flight, so these must not outnumber them.

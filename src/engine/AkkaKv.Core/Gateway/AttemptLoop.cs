@@ -3,7 +3,7 @@ using AkkaKv.Core.Kernel;
 
 namespace AkkaKv.Core.Gateway;
 
-/// <summary>Decides the attempts of one transaction: their group, their node, their pauses, and the final error. See ADR 102.</summary>
+/// <summary>Decides the attempts of one transaction: their node, their pauses, and the final error. See ADR 102.</summary>
 /// <remarks>
 /// While <see cref="Error"/> is null, a host waits for <see cref="Pause"/>, runs <see cref="Next"/>, and reports if that fails.
 /// Programs for Redis expect a slow reply, but no error. So the loop repeats what has certainly had no effect.
@@ -33,7 +33,7 @@ internal sealed class AttemptLoop
     /// <param name="timeout">The node's default for a request.</param>
     public AttemptLoop(TransactionTraits traits, AttemptOptions options, TimeSpan timeout)
     {
-        // Commands on one key share their writes at its primary, without a group. A read holds no key at first, so it waits for no commit.
+        // Commands on one key are a single task for its leader, so they need no program.
         bool mayShare = traits is { OnlyReads: false, IsWoken: false, HasOwnOptions: false, IsLarge: false } && !options.UsesPieces
             && options.Keys.Length > (options.IsInteractive || traits.HasRounds ? 0 : 1) && MayShare(options.Keys, traits);
         (_traits, _timeout) = (traits, timeout);
@@ -42,7 +42,6 @@ internal sealed class AttemptLoop
         {
             MayShare = mayShare,
             MayForward = mayShare && options.Origin is null,
-            IsOptimistic = traits.OnlyReads,
             IsRepeated = options.IsRepeated || options.UsesPieces,
         };
     }
@@ -55,7 +54,7 @@ internal sealed class AttemptLoop
     /// <summary>The error for the client; null while another attempt follows.</summary>
     public KvError? Error { get; private set; }
 
-    /// <summary>The loop has ended its wait for a primary or a majority. See <see cref="FailedAttempt.SinceOutage"/>.</summary>
+    /// <summary>The loop has ended its wait for a leader or a majority. See <see cref="FailedAttempt.SinceOutage"/>.</summary>
     public bool EndedInOutage { get; private set; }
 
     /// <param name="elapsed">The time since the first attempt began.</param>
@@ -88,14 +87,13 @@ internal sealed class AttemptLoop
             Keys = keys,
             MayShare = mayShare,
             MayForward = mayShare && (_failures < ForwardsMax || _traits.IsOnRegisters),
-            IsOptimistic = false,
             IsRepeated = true,
             UsesPieces = Next.UsesPieces || error.Cause == KvErrorCause.NeedsPieces,
             ReplyBytesMax = replyBytesMax,
         };
     }
 
-    // A larger transaction would keep its group waiting. One on a single register needs no primary, so it does not risk a hung one.
+    // A larger transaction would keep the event loop of its leader. One on a single register is one task anyway.
     private static bool MayShare(EntryKey[] keys, TransactionTraits traits)
     {
         (bool hasStrong, bool spansObjects) = (false, false);
@@ -114,9 +112,9 @@ internal sealed class AttemptLoop
 
     private bool MaySucceedAlone(KvError error) => Next switch
     {
-        // Another member of its group, or a deferred write, may have caused the refusal.
+        // Another part of it, or a deferred write, may have caused the refusal.
         { MayShare: true } => true,
-        _ when _traits.IsOnRegisters => Next is { IsRepeated: false, IsOptimistic: false },
+        _ when _traits.IsOnRegisters => !Next.IsRepeated && !_traits.OnlyReads,
         _ => error.Code == KvErrorCode.UpdateFailed && (!Next.IsRepeated || (error.Cause == KvErrorCause.NeedsPieces && !Next.UsesPieces)),
     };
 

@@ -1,6 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Coordination;
-using AkkaKv.Core.Holds;
+using AkkaKv.Core.Intents;
 using AkkaKv.Core.Ring;
 
 namespace AkkaKv.Core.Gateway;
@@ -12,7 +12,6 @@ internal static class CommandQuorums
     /// <summary>The quorum of any request, unchecked.</summary>
     public static Quorum Of(GatewayOptions settings, RingSnapshot ring, string bucket, IKeyRequest request) => request switch
     {
-        GatewayOperationRequest { Operation: TransactionOperation step } => OfStep(settings, ring, bucket, request.Options, step.Verb),
         GatewayRunRequest or GatewayOperationRequest or GatewayGetRequest { IsCommand: true } or { Options.IsCommand: true } =>
             OfCommand(settings, ring, bucket, request.Options),
         _ => OfPlain(settings, ring, bucket, request.Options),
@@ -29,14 +28,6 @@ internal static class CommandQuorums
         (int voters, int copies) = (ring.OwnersPerPartition, Math.Max(own.N, ring.OwnersPerPartition));
         int meeting = Math.Max((voters / 2) + 1, usual.Overlapping ? copies - Math.Min(usual.R, usual.W) + 1 : usual.W);
         return AmongVoters(settings, ring, own, Math.Max(meeting, own.R), options.W ?? meeting);
-    }
-
-    // With an invalid quorum, no transaction begins to use a key. One that began under other settings must still be settled.
-    private static Quorum OfStep(GatewayOptions settings, RingSnapshot ring, string bucket, RequestOptions options, TransactionVerb verb)
-    {
-        Quorum own = OfCommand(settings, ring, bucket, options);
-        bool begins = verb is TransactionVerb.Execute or TransactionVerb.Peek or TransactionVerb.Hold or TransactionVerb.Await;
-        return own.N == ring.ReplicaCount || begins ? own : OrderedCall.MajorityOf(ring, own.Timeout);
     }
 
     // Commands wait only for the ring's owners. So a plain quorum of a larger N must include one of these, or it would not meet them.

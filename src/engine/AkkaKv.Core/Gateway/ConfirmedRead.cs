@@ -6,15 +6,15 @@ using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Gateway;
 
-/// <summary>A linearizable read of any size: a quorum reads the value, and the primary confirms its ballot. See ADR 102.</summary>
+/// <summary>A linearizable read of any size: a quorum reads the value, and the leader confirms its ballot. See ADR 102.</summary>
 /// <remarks>
-/// A quorum alone may miss a committed write, or find one that is later undone. A barrier at the primary names a committed ballot. The
+/// A quorum alone may miss a committed write, or find one that is later undone. A barrier at the leader names a committed ballot. The
 /// value counts if it is no older than a barrier before the read, and if a barrier names its ballot or a later one of the same term:
 /// each write of a term follows from the one before it. So a key that changes all the time is confirmed too.
 /// </remarks>
 internal sealed class ConfirmedRead(GatewayGetRequest get, RequestPlan plan) : Actor
 {
-    // An attempt fails when the primary changes during it.
+    // An attempt fails when the leader changes during it.
     private const int AttemptsMax = 3;
 
     private Stage _stage;

@@ -121,35 +121,28 @@ public sealed class GatewayActor : Actor
     private void OnStrong(IActorContext context, GatewayStrongRequest strong)
     {
         StrongRequest request = _offers.IsDraining ? strong.Request.WaitingAtMost(TimeSpan.Zero) : strong.Request;
-        request = strong.IsPassedOn ? request : DefaultExpiry.AddTo(request, Options.Agreed, context.ClusterNow);
+        request = DefaultExpiry.AddTo(request, Options.Agreed, context.ClusterNow);
         KvError? error = StrongChecks.Check(request, Options.Limits) ?? _planner.NotServing() ?? _planner.Shed(context)
             ?? _planner.NotFounded() ?? _planner.CheckClock(context, request.Steps.Max(static step => step.ExpiresAt));
         if (error is not null)
         {
-            context.Send(strong.ReplyTo, new RegisterResponse(error, strong.Ticket));
+            context.Send(strong.ReplyTo, new RegisterResponse(error));
             return;
         }
 
         var all = new Quorum(Ring.ReplicaCount, Ring.ReplicaCount, Ring.ReplicaCount, Strict: true, request.Timeout ?? Options.Timeout);
         StoreKey key = strong.Hashed ?? StoreKey.Holding(request.Bucket, request.Steps[0].Key.Span);
-        RequestPlan plan = _planner.PlanOf(context, key, all, strong.ReplyTo, strong.Ticket);
-        bool isAhead = _planner.IsClusterTimeAhead(context);
-
-        // A kept snapshot is in the memory of one node, whose replica reads it.
-        if (Options.UsesLog && RegisterSnapshots.NodeOf(request) is null)
+        RequestPlan plan = _planner.PlanOf(context, key, all, strong.ReplyTo);
+        if (RegisterSnapshots.NodeOf(request) is { } keeper)
         {
-            // A command makes its times of expiry by the cluster's clock.
-            var command = (CommandOperation?)strong.Operation;
-            Adoption.Begin();
-            context.Send(CoordinatorOf(context), new CheckedStrongRequest(plan, request, isAhead && command is null, command));
+            Adoption.Begin(context, new SnapshotCoordinator(plan, request, keeper));
             return;
         }
 
-        Adoption.Begin(context, new StrongCoordinator(plan, request, isAhead, Options.Lateness.Initial)
-        {
-            UsesPrimary = Options.Votes, Operation = strong.Operation,
-            IsPassedOn = strong.IsPassedOn,
-        });
+        // A command makes its times of expiry by the cluster's clock.
+        bool isAhead = strong.Operation is null && _planner.IsClusterTimeAhead(context);
+        Adoption.Begin();
+        context.Send(OriginOf(context), new CheckedStrongRequest(plan, request, isAhead, strong.Operation));
     }
 
     private void OnTrial(IActorContext context, GatewayTrialRequest trial)
@@ -224,9 +217,9 @@ public sealed class GatewayActor : Actor
 
     private Address ReceiverOfPlainWrite(IActorContext context, IKeyRequest request, StoreKey key, Quorum quorum)
     {
-        if (!Options.UsesLog || !Ring.IsFounded || !RedisDatabases.TakesCommands(request.Key.Bucket))
+        if (!Options.Votes || !Ring.IsFounded || !RedisDatabases.TakesCommands(request.Key.Bucket))
             return request.ReplyTo;
-        (Address origin, TimeSpan deadline) = (CoordinatorOf(context), context.Now + quorum.Timeout);
+        (Address origin, TimeSpan deadline) = (OriginOf(context), context.Now + quorum.Timeout);
         return context.Spawn(ActorRole.Request, new PlainWriteCoordinator(Ring.Buckets.Current(key), request.ReplyTo, origin, deadline));
     }
 
@@ -251,7 +244,7 @@ public sealed class GatewayActor : Actor
             _runs = _planner.Resolve(run, out _, out Quorum own) is null
                 ? new(run.Bucket, run.Options, Ring, own, _planner.PolicyOf(run), _planner.Seal)
                 : null;
-        if (!_planner.HasRoom || _runs is null || !_planner.HasPrimaryFor(_runs.Quorum))
+        if (!_planner.HasRoom || _runs is null || !_planner.HasLeaderFor(_runs.Quorum))
         {
             context.Send(run.ReplyTo, new GatewayRunResponse([default]));
             return;
@@ -260,7 +253,7 @@ public sealed class GatewayActor : Actor
         foreach ((StoreKey key, CommandOperation command) in run.Commands)
             _uses.Note(context, key, command, run.Options);
         Adoption.Begin();
-        context.Send(CoordinatorOf(context), new OrderedRun(run, _runs));
+        context.Send(OriginOf(context), new OrderedRun(run, _runs));
     }
 
     private void Order(IActorContext context, OrderedCall call)
@@ -273,22 +266,20 @@ public sealed class GatewayActor : Actor
         }
 
         TimeSpan deadline = context.Now + call.Plan.Quorum.Timeout;
-        if (call.Need != OrderNeed.None && _planner.HasPrimaryFor(call.Plan.Quorum))
-            context.Send(CoordinatorOf(context), call);
+        if (call.Need != OrderNeed.None && _planner.HasLeaderFor(call.Plan.Quorum))
+            context.Send(OriginOf(context), call);
         else
             context.Spawn(ActorRole.Request, new UnorderedCoordinator(call, Options, deadline));
     }
 
-    private Address CoordinatorOf(IActorContext context) =>
-        context.Self with { Role = Options.UsesLog ? ActorRole.Origin : ActorRole.Runs };
+    private static Address OriginOf(IActorContext context) => context.Self with { Role = ActorRole.Origin };
 
     private void OnDamaged(IActorContext context, StoreRecordDamaged damaged)
     {
         // No replica can heal the record of a replicated log.
         if (damaged.Space == StoreSpace.Entries)
         {
-            if (Options.UsesLog)
-                context.Send(new Address(context.Self.Node, ActorRole.Groups, 0), damaged);
+            context.Send(new Address(context.Self.Node, ActorRole.Groups, 0), damaged);
             return;
         }
 

@@ -132,11 +132,5 @@ public sealed record GatewayReportResponse(NodeReport Report) : Message;
 public sealed record GatewayStrongRequest(StrongRequest Request, Address ReplyTo, StoreKey? Hashed = null) : Message
 {
     /// <inheritdoc cref="RegisterRequest.Operation"/>
-    public OrderedOperation? Operation { get; init; }
-
-    /// <summary>The response repeats it.</summary>
-    internal ulong Ticket { get; init; }
-
-    /// <summary>It comes from a node whose link to the primary is cut, and takes no second detour.</summary>
-    internal bool IsPassedOn { get; init; }
+    public CommandOperation? Operation { get; init; }
 }

@@ -75,19 +75,10 @@ public sealed record GatewayOptions
     /// <summary>The node has the actors that order writes.</summary>
     internal bool Votes { get; init; }
 
-    /// <summary>
-    /// The replicated logs order all commands, transactions and strong keys. It needs <see cref="Votes"/>, and one gateway.
-    /// </summary>
-    /// <remarks>No setting has it yet. All nodes of a cluster must have the same value from its founding on.</remarks>
-    internal bool UsesLog { get; init; }
-
     /// <summary>A transaction with more keys takes several entries of a log. Applying each keeps a loop for about a millisecond.</summary>
     internal int PartWritesMax { get; init; } = 1024;
 
     internal TransactionLimits Transactions { get; init; } = TransactionLimits.Largest;
-
-    /// <summary>A commit that writes more keys lists them in parts of this size. Each step on a record moves its whole list.</summary>
-    internal int PartKeysMax { get; init; } = 2048;
 
     /// <summary>All copies of the options share it.</summary>
     internal KeyScripts Scripts { get; } = new();

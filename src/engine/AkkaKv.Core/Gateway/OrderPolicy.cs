@@ -5,10 +5,10 @@ using AkkaKv.Core.Ring;
 
 namespace AkkaKv.Core.Gateway;
 
-/// <summary>How much a request depends on the primary of its key, and so on a majority of the owners.</summary>
+/// <summary>How much a request depends on the leader of its key, and so on a majority of the owners.</summary>
 public enum OrderNeed : byte
 {
-    /// <summary>A read, or a write that replaces all values, that never asks a primary.</summary>
+    /// <summary>A read, or a write that replaces all values, that never asks a leader.</summary>
     None,
 
     /// <summary>A read, or a write that replaces all values, that runs unordered without a majority.</summary>

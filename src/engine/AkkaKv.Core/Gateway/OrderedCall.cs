@@ -29,7 +29,7 @@ public sealed record OrderedCall(IKeyRequest Request, OrderedOperation Operation
     internal static Quorum MajorityOf(RingSnapshot ring, TimeSpan timeout) =>
         new(ring.ReplicaCount, (ring.ReplicaCount / 2) + 1, (ring.ReplicaCount / 2) + 1, Strict: true, timeout);
 
-    /// <summary>For a write that no primary took: the error if only its W of each stood in the way. It must not run unordered.</summary>
+    /// <summary>For a write that no leader took: the error if only its W of each stood in the way. It must not run unordered.</summary>
     internal static KvError? DatacenterRefusalOf(RequestPlan plan) =>
         plan.Quorum.Named.W == Quorums.Each && plan.Targets.Majorities.IsReachedBy(plan.ReachableRanks())
             ? DatacenterQuorum.ShortageOfVoters(plan) ?? OrderErrors.NoMajority()
@@ -48,12 +48,12 @@ public sealed record OrderedCall(IKeyRequest Request, OrderedOperation Operation
 
     internal void Fail(IActorContext context, KvError error) => End(context, ResponseOf(error), latency: null);
 
-    internal void Succeed(IActorContext context, OperationResult result, NodeId primary, TimeSpan latency)
+    internal void Succeed(IActorContext context, OperationResult result, NodeId leader, TimeSpan latency)
     {
         bool needsReceipt = result.Change is not null && !Request.Options.WithoutContext;
         Message response = Operation is WriteOperation
-            ? new PutResponse(ReceiptOf(result, primary) with { Results = result.Reply })
-            : new GatewayOperationResponse(result, needsReceipt ? ReceiptOf(result, primary) : null) { Ticket = Plan.ReplyTicket };
+            ? new PutResponse(ReceiptOf(result, leader) with { Results = result.Reply })
+            : new GatewayOperationResponse(result, needsReceipt ? ReceiptOf(result, leader) : null) { Ticket = Plan.ReplyTicket };
         End(context, response, latency);
     }
 
@@ -73,10 +73,10 @@ public sealed record OrderedCall(IKeyRequest Request, OrderedOperation Operation
         return new WriteReceipt(result.IsStructured ? null : dot.ToString(), token, result.Siblings, report);
     }
 
-    private WriteReceipt ReceiptOf(OperationResult result, NodeId primary)
+    private WriteReceipt ReceiptOf(OperationResult result, NodeId leader)
     {
         int votes = Plan.Quorum.VotesIn(Plan.Ring);
-        QuorumReport report = Plan.Report(votes, Math.Max(votes, Plan.Targets.Majorities.First.Needed), primary);
+        QuorumReport report = Plan.Report(votes, Math.Max(votes, Plan.Targets.Majorities.First.Needed), leader);
         return ReceiptOf(result, Plan.Key, Request.Options.WithoutContext ? null : Plan.Seal, report);
     }
 }

@@ -14,8 +14,6 @@ public readonly record struct RunCommand(StoreKey Key, CommandOperation Operatio
 /// <param name="Bucket">Of all keys. It is not strong, and the caller has checked their lengths.</param>
 public sealed record GatewayRunRequest(string Bucket, RunCommand[] Commands, RequestOptions Options, Address ReplyTo) : Message, IKeyRequest
 {
-    public const int CommandsMax = 256;
-
     public const int AtomicCommandsMax = 1024;
 
     /// <summary>The commands only read, and see one state of all their keys. Either all get a result, or none.</summary>
@@ -28,17 +26,14 @@ public sealed record GatewayRunRequest(string Bucket, RunCommand[] Commands, Req
 
 /// <param name="Results">
 /// For the first commands, at least one; the others have had no effect. A result with neither a value nor an error leaves its command to a
-/// request of its own: no primary was found, or its reply needs the caller's memory.
+/// request of its own: no leader was found, or its reply needs the caller's memory.
 /// </param>
 public sealed record GatewayRunResponse(KvResult<OperationResult>[] Results) : Message
 {
     /// <summary>One for each result with a change; null when the request needs no context.</summary>
     public WriteReceipt?[]? Receipts { get; init; }
 
-    /// <summary>A read had to be sent again after a later write of another key had run.</summary>
-    public bool IsReordered { get; init; }
-
-    /// <summary>The size for which the primary has refused the last of these commands, a read; else 0.</summary>
+    /// <summary>The size for which the leader has refused the last of these commands, a read; else 0.</summary>
     public long LastObjectBytes { get; init; }
 }
 

@@ -1,7 +1,7 @@
 using System.Collections.Frozen;
 using AkkaKv.Api;
 using AkkaKv.Core.Coordination;
-using AkkaKv.Core.Holds;
+using AkkaKv.Core.Intents;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
 using AkkaKv.Core.Operations;
@@ -20,7 +20,7 @@ internal sealed class RequestPlanner(GatewayOptions options)
 
     public ContextSeal Seal => Seals.Current;
 
-    public RingAdoption Adoption { get; } = new(options.RequestsMax) { NeedsLogs = options.UsesLog };
+    public RingAdoption Adoption { get; } = new(options.RequestsMax);
 
     public PeerClocks Clocks { get; } = new();
 
@@ -84,19 +84,18 @@ internal sealed class RequestPlanner(GatewayOptions options)
 
     public OrderPolicy PolicyOf(IKeyRequest request) => OrderPolicy.Of(Options, Ring, request.Key.Bucket, request.Options);
 
-    /// <summary>Only the ring's owners vote, so a request with another N has no primary.</summary>
-    public bool HasPrimaryFor(Quorum quorum) => Options.Votes && Ring.IsFounded && quorum.N == Ring.ReplicaCount;
+    /// <summary>Only the ring's owners vote, so a request with another N has no leader.</summary>
+    public bool HasLeaderFor(Quorum quorum) => Options.Votes && Ring.IsFounded && quorum.N == Ring.ReplicaCount;
 
     /// <returns>Null when the request is valid, and this node serves.</returns>
     public KvError? Resolve(IKeyRequest request, out StoreKey key, out Quorum quorum)
     {
         (key, quorum) = (null!, default);
-        var step = (request as GatewayOperationRequest)?.Operation as TransactionOperation;
         bool stores = request is GatewayPutRequest or GatewayRunRequest
             or GatewayOperationRequest { Operation: CommandOperation { Deletes: false, IsRead: false } };
 
         // Check the key first: an invalid key is invalid on every node, and a retry would not help.
-        KvError? invalid = step is { IsOnRecord: true } ? null : RequestChecks.CheckKey(request.Key, Options.Limits, stores);
+        KvError? invalid = RequestChecks.CheckKey(request.Key, Options.Limits, stores);
         if ((invalid ?? NotServing()) is { } error)
             return error;
         key = request.Hashed ?? StoreKey.Holding(request.Key.Bucket, request.Key.Name.Span);

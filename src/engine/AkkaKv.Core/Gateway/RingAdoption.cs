@@ -40,11 +40,8 @@ internal sealed class RingAdoption(int waitersMax)
     /// <inheritdoc cref="DirectoryOutdated"/>
     public bool IsOutdated { get; set; }
 
-    /// <summary>The node orders writes only by replicated logs.</summary>
-    public bool NeedsLogs { get; init; }
-
     /// <summary>The copies of an earlier release may differ, so a value that a client reads now could change by itself.</summary>
-    public bool IsUpgrading => NeedsLogs && Ring is { Topology.LacksLogs: true };
+    public bool IsUpgrading => Ring is { Topology.LacksLogs: true };
 
     /// <summary>Why this node takes no request; null when it does.</summary>
     /// <remarks>

@@ -9,7 +9,7 @@ using AkkaKv.Core.Ring;
 namespace AkkaKv.Core.Gateway;
 
 /// <summary>Lets a gateway try a few requests of each kind. Answered by <see cref="GatewayTrialResponse"/>.</summary>
-/// <param name="WithCommands">Also tries commands. They elect primaries, whose terms the owners store.</param>
+/// <param name="WithCommands">Also tries commands. They elect leaders, whose terms the owners store.</param>
 internal sealed record GatewayTrialRequest(bool WithCommands, Address ReplyTo) : Message;
 
 /// <param name="Failure">The error of the first request that did not end in time; null when all did.</param>
@@ -57,7 +57,7 @@ internal sealed class TrialCoordinator(GatewayTrialRequest request, RingSnapshot
         }
     }
 
-    // An owner reads a strong key without a primary. While an owner is away, another one may be unable to vote until it returns.
+    // An owner reads a strong key without a leader. While an owner is away, another one may be unable to vote until it returns.
     private IEnumerable<byte[]> VotedNamesOf(NodeId self, string bucket) => Names
         .Where(name => ring.OwnersOf(ring.PartitionOf(StoreKey.Holding(bucket, name))) is var owners
             && owners.Contains(self) && owners.All(reachability.IsReachable))

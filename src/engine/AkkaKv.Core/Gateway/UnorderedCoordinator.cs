@@ -6,7 +6,7 @@ using AkkaKv.Core.Operations;
 
 namespace AkkaKv.Core.Gateway;
 
-/// <summary>Runs an operation that no primary can order, as a read and a write by the request's own quorums. See ADR 102.</summary>
+/// <summary>Runs an operation that no leader can order, as a read and a write by the request's own quorums. See ADR 102.</summary>
 /// <remarks>The write replaces only what the read has found. A command whose result a concurrent one could undo is refused.</remarks>
 /// <param name="deadline">On the monotonic clock.</param>
 public sealed class UnorderedCoordinator(OrderedCall call, GatewayOptions settings, TimeSpan deadline) : Actor

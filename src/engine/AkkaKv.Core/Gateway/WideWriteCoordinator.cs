@@ -13,7 +13,7 @@ namespace AkkaKv.Core.Gateway;
 /// <summary>Orders a write whose W exceeds the reachable owners, although these are a majority.</summary>
 /// <remarks>
 /// As many owners commit it. Fallbacks then store its result for the others: they count for W, but never vote.
-/// The primary may reach other owners than this node, so only the reachable one with the latest ballot certainly has the write.
+/// The leader may reach other owners than this node, so only the reachable one with the latest ballot certainly has the write.
 /// </remarks>
 /// <param name="deadline">On the monotonic clock.</param>
 internal sealed class WideWriteCoordinator(OrderedCall call, TimeSpan deadline) : Actor

@@ -10,17 +10,17 @@ internal enum WriteWay : byte
     /// <summary>It runs at any owner, and keeps siblings.</summary>
     Plain,
 
-    /// <summary>It replaces all values at the primary. Without one it is a read and a plain write.</summary>
+    /// <summary>It replaces all values at the leader. Without one it is a read and a plain write.</summary>
     Replace,
 
     /// <summary>It takes its turn with the commands of its key, and follows their rule without a majority.</summary>
     Command,
 
-    /// <summary>Its success is a promise about other writes, so it runs at the primary or is refused.</summary>
+    /// <summary>Its success is a promise about other writes, so it runs at the leader or is refused.</summary>
     Condition,
 }
 
-/// <summary>Decides which writes of HTTP, gRPC and .NET need the primary of their key. See ADR 121.</summary>
+/// <summary>Decides which writes of HTTP, gRPC and .NET need the leader of their key. See ADR 121.</summary>
 /// <remarks>The decision depends on the request alone, never on settings or on who is reachable.</remarks>
 internal static class WritePolicy
 {
@@ -38,7 +38,7 @@ internal static class WritePolicy
         return ReplacesOnlyItsRead(write) ? WriteWay.Condition : WriteWay.Command;
     }
 
-    /// <summary>What the primary runs for a write that is not <see cref="WriteWay.Plain"/>.</summary>
+    /// <summary>What the leader runs for a write that is not <see cref="WriteWay.Plain"/>.</summary>
     /// <param name="seen">The vector of its context.</param>
     public static WriteOperation OperationOf(ClientWrite write, VersionVector seen) => write.Request.Options.Order switch
     {

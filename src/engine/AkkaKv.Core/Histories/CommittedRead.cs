@@ -28,13 +28,13 @@ internal sealed record StatePlan(StoreKey Key, long NowMillis, ulong Ticket, Add
 /// <remarks>
 /// 1. It reads a majority, so it finds every state that was delivered before.
 /// 2. Unless a majority has the result, it stores it on one. Source: Attiya, Bar-Noy and Dolev 1995.
-/// 3. An ordered value may still be undone. So the primary must name its ballot or a later one of that term, as in a
+/// 3. An ordered value may still be undone. So the leader must name its ballot or a later one of that term, as in a
 ///    <see cref="ConfirmedRead"/>.
 /// </remarks>
 /// <param name="responsive">The owners that are known to respond. It first waits for so many, so that it meets a lone write.</param>
 internal sealed class CommittedRead(StatePlan plan, HistoryView view, int responsive) : Actor
 {
-    // An attempt fails when an owner refuses or is silent, and when the primary changes.
+    // An attempt fails when an owner refuses or is silent, and when the leader changes.
     private const int AttemptsMax = 3;
 
     private static readonly PartQuery Outline = new() { Limit = 0 };

@@ -56,18 +56,6 @@ public enum ActorRole : byte
     /// <summary>Lets a new data directory catch up before it votes on strong keys. Its number is always 0.</summary>
     Recovery = 18,
 
-    /// <summary>Finds the primary of a partition, and runs its ordered writes as that primary. Its number is the partition.</summary>
-    Order = 19,
-
-    /// <summary>Coordinates commands and ordered writes. Its number is the event loop.</summary>
-    Runs = 40,
-
-    /// <summary>Serves the batches of those coordinators. Its number is the event loop.</summary>
-    Batches = 41,
-
-    /// <summary>Coordinates transactions. Its number is the event loop.</summary>
-    Transactions = 42,
-
     /// <summary>Hosts this node's members of the replicated logs, and serves requests where they lead. Its number is always 0.</summary>
     Groups = 44,
 

@@ -70,9 +70,6 @@ public sealed class ClusterClock
         return rank < 0 ? 0 : elapsed + Ranked(_reachable, wall.ToUnixTimeMilliseconds() - elapsed, rank) - ToleranceMillis;
     }
 
-    /// <summary>False when the process may have been paused between these monotonic times, and so may have unread news.</summary>
-    internal bool WasAwake(TimeSpan since, TimeSpan now) => Awake.Since <= since && now - Awake.Until < PauseMin;
-
     /// <summary>This clock as the successor of another one, whose history it continues.</summary>
     internal ClusterClock After(ClusterClock previous, DateTimeOffset wall, TimeSpan now) =>
         new(this, previous.History.With([.. _reachable, ReadingOf(wall, now), ReadingOf(At(wall, now), now)], now))

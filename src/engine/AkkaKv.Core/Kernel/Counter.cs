@@ -87,20 +87,11 @@ public enum Counter : byte
     /// <summary>Worker numbers exchanged for another one, because a wrong clock had pushed their mark far ahead.</summary>
     WorkerNumbersExchanged,
 
-    /// <summary>Rounds that this node has begun for strong keys. Many, compared with the accepts, show that nodes compete.</summary>
-    StrongPrepares,
-
-    /// <summary>Values that this node has proposed for strong keys.</summary>
-    StrongAccepts,
-
-    /// <summary>Times that this node has become the primary of a partition.</summary>
+    /// <summary>Times that this node has become the leader of a log.</summary>
     TermsWon,
 
     /// <summary>Writes that asked for an order, and were made without one because no majority could give it.</summary>
     UnorderedWrites,
-
-    /// <summary>Pipelines in which a command ran after a later one of another key.</summary>
-    ReorderedRuns,
 
     /// <summary>Transactions that this node has committed.</summary>
     TransactionsCommitted,
@@ -108,7 +99,7 @@ public enum Counter : byte
     /// <summary>Attempts of transactions that ended without an effect; most are repeated.</summary>
     TransactionsAborted,
 
-    /// <summary>Attempts to finish a transaction on a key without its coordinator.</summary>
+    /// <summary>Attempts to finish a transaction without its coordinator.</summary>
     IntentsSettled,
 
     /// <summary>Objects whose expired values this node has freed.</summary>

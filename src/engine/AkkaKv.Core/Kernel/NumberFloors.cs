@@ -23,7 +23,7 @@ public sealed record NumberFloors(ulong Round, long Counter, long Millis)
 
     public static NumberFloors None { get; } = new(0, 0, 0);
 
-    /// <summary>For the terms of primaries, from which the tags and contexts of ordered writes follow: one for each second.</summary>
+    /// <summary>For the terms of leaders, from which the tags and contexts of ordered writes follow: one for each second.</summary>
     public ulong Term => Round / RoundsPerSecond;
 
     public bool IsValid => Covers(None) && Largest.Covers(this);

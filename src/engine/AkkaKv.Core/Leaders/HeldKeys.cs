@@ -1,5 +1,6 @@
-using AkkaKv.Core.Holds;
+using AkkaKv.Core.Intents;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Transactions;
 
 namespace AkkaKv.Core.Leaders;
 

@@ -1,5 +1,5 @@
 using AkkaKv.Api;
-using AkkaKv.Core.Holds;
+using AkkaKv.Core.Intents;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Pages;
 using AkkaKv.Core.Registers;
@@ -110,10 +110,10 @@ internal sealed class IntentRuns(Leaderships node, GroupKeys keys)
         long now = committed?.NowMillis ?? context.ClusterNow.ToUnixTimeMilliseconds();
         RegisterRequest call = keys.Registers.CallOf(context, key, new StrongRequest(key.Bucket, []), now);
         var held = new RegisterValue(before.Register.Content!, call, version, keys.Registers.ValueBytesMax) { Key = key, NowMillis = now };
-        HeldValue value = held.WithIntent(context, intent: default);
+        RegisterValue value = held.WithoutIntent();
         if (committed is not null)
             value = draft is null ? value.Replay(context, committed) : value.Adopt(draft, committed);
-        return keys.Registers.VersionOf(context, key, before, ((RegisterValue)value).Content, ((RegisterValue)value).LastVersion);
+        return keys.Registers.VersionOf(context, key, before, value.Content, value.LastVersion);
     }
 
     // An intent belongs to the ordered layer, so its removal needs a later ballot.

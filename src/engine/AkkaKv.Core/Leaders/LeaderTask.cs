@@ -1,8 +1,9 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Groups;
-using AkkaKv.Core.Holds;
+using AkkaKv.Core.Intents;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
+using AkkaKv.Core.Transactions;
 
 namespace AkkaKv.Core.Leaders;
 

@@ -68,6 +68,7 @@ internal sealed class Leaderships(GatewayOptions gateway, ReplicaOptions replica
     {
         _all.Add(new Leadership(this, group, member, context.Self.Node));
         _all[^1].OnView();
+        context.Count(Counter.TermsWon);
         context.Send(context.Self, PassDue.Instance);
         return _all[^1];
     }

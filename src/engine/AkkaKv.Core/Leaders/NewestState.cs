@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Pages;
 using AkkaKv.Core.Raft;
 using AkkaKv.Core.Trees;

@@ -1,9 +1,10 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Groups;
-using AkkaKv.Core.Holds;
+using AkkaKv.Core.Intents;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Pages;
 using AkkaKv.Core.Raft;
+using AkkaKv.Core.Transactions;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Leaders;

@@ -21,7 +21,7 @@ internal sealed class ProgramHandover(int runningMax)
         ulong ticket = context.Random.NextUInt64() | 1;
         if (!_hasHost || _running.Count >= runningMax || !_running.TryAdd(ticket, (leader, open)))
             return false;
-        _arrived.Add(new ProgramRequest(task.Key, open.Request.Term, task.Body, ticket, open.ReplyTo)
+        _arrived.Add(new ProgramRequest(task.Key, task.Body, ticket)
         {
             BeganTicks = task.BeganTicks,
             IsRepeated = task.IsRepeated,

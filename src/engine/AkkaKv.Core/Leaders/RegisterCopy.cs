@@ -1,5 +1,5 @@
 using AkkaKv.Api;
-using AkkaKv.Core.Holds;
+using AkkaKv.Core.Intents;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Registers;
@@ -52,9 +52,9 @@ internal sealed class RegisterCopy(StoreKey key, LeaderTransaction owner, Regist
         if (_value is null)
             return StrongErrors.Unreadable(context.Self.Node.Name);
         (bool readsReplaced, List<CommandResult> results) = (_replaced is not null && command.IsRead, []);
-        if (!(readsReplaced ? _replaced! : _value).Run(context, [command], results).TryGetValue(out HeldValue? after, out KvError? error))
+        if (!(readsReplaced ? _replaced! : _value).Run(context, [command], results).TryGetValue(out RegisterValue? after, out KvError? error))
             return error;
-        _value = readsReplaced ? _value : (RegisterValue)after;
+        _value = readsReplaced ? _value : after;
         ChangeBytes += results[0].Change is null ? 0 : command.Bytes;
         CommandResult result = results[0];
         return new OperationResult(result.Reply) { Change = result.Change, Version = result.Change is null ? 0 : _value.Ballot };

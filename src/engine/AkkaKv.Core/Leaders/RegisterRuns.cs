@@ -75,7 +75,7 @@ internal sealed class RegisterRuns(Leaderships node, GroupKeys keys)
 
     /// <summary>A request with the settings of its bucket.</summary>
     public RegisterRequest CallOf(IActorContext context, StoreKey key, StrongRequest request, long nowMillis) =>
-        new(key, request, nowMillis, IsClockAhead: false, Ticket: 0, context.Self)
+        new(key, request, nowMillis, IsClockAhead: false)
         {
             DefaultExpiryMillis = node.Ring.Buckets.DefaultExpiryOf(key, nowMillis),
             Work = Work,

@@ -13,14 +13,12 @@ using AkkaKv.Core.Ids;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Leaders;
 using AkkaKv.Core.Membership;
-using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Origins;
 using AkkaKv.Core.Reaping;
 using AkkaKv.Core.Recovery;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Replication;
 using AkkaKv.Core.Ring;
-using AkkaKv.Core.Runs;
 using AkkaKv.Core.Topology;
 using AkkaKv.Core.Transactions;
 using AkkaKv.Core.Transfer;
@@ -74,7 +72,7 @@ public sealed record NodeOptions(NodeId Self, RingTopology Topology, GatewayOpti
     /// <summary>Settings of unique ids; null disables them.</summary>
     public IdOptions? Ids { get; init; }
 
-    /// <summary>Whether the node catches up after a loss of data, and votes on strong keys and ordered writes.</summary>
+    /// <summary>Whether the node catches up after a loss of data, and is a member of the logs that order writes.</summary>
     public bool Votes { get; init; }
 
     /// <summary>
@@ -124,17 +122,16 @@ public static class NodeBuilder
         plans.Add(new ActorPlan(ActorRole.Transfer, 0, () => new TransferActor(options.Transfer)));
 
         int loops = options.Gateway.Gateways;
-        LoopPartitions[] byLoop = [.. Enumerable.Range(0, loops).Select(loop => new LoopPartitions(trees.Partitions, loop, loops))];
 
         // A cluster has no log before its founding.
-        LogTails? tails = options.Gateway.UsesLog ? new LogTails(trees.Partitions, hasLogs: first.ClusterId != 0) : null;
+        LogTails? tails = options.Votes ? new LogTails(trees.Partitions, hasLogs: first.ClusterId != 0) : null;
         var own = new OwnMembers();
         for (int loop = 0; loop < loops && tails is not null; loop++)
             plans.Add(new ActorPlan(ActorRole.Apply, (ulong)loop, () => new ApplyActor(tails, own)));
 
         // For every partition, owned or not: a request may use a larger N than the default, and the ring may change.
         for (int partition = 0; partition < options.Topology.Partitions; partition++)
-            plans.Add(ReplicaOf(options, trees, partition, byLoop[partition % loops]));
+            plans.Add(ReplicaOf(options, trees, partition));
         for (int partition = 0; partition < options.Topology.Partitions; partition++)
             plans.Add(HintsOf(options, partition));
         for (int partition = 0; partition < options.Topology.Partitions; partition++)
@@ -157,7 +154,7 @@ public static class NodeBuilder
         for (int partition = 0; partition < options.Topology.Partitions && options.ExpiryInterval is { } interval; partition++)
             plans.Add(new ActorPlan(ActorRole.Expiry, (ulong)partition, () => new ExpiryActor(interval, options.Gateway)));
         plans.AddRange(BoundToDirectory(options, first));
-        plans.AddRange(tails is not null ? LogsOf(options, first, tails, own) : options.Votes ? OrderingOf(options, byLoop) : []);
+        plans.AddRange(tails is not null ? LogsOf(options, first, tails, own) : []);
         for (int loop = 0; loop < loops && options.Eviction is { } scope; loop++)
             plans.Add(new ActorPlan(ActorRole.Eviction, (ulong)loop, () => new EvictionActor(scope, options.Gateway)));
         return plans;
@@ -186,49 +183,28 @@ public static class NodeBuilder
     {
         Recovers = options.Votes,
         Subscriber = DirectoriesOf(options),
-        Logs = options.Gateway.UsesLog ? new Address(options.Self, ActorRole.Groups, 0) : null,
+        Logs = options.Votes ? new Address(options.Self, ActorRole.Groups, 0) : null,
         Buckets = [.. options.Gateway.Buckets.Where(static one => one.Value.N is not null)
             .OrderBy(static one => one.Key, StringComparer.Ordinal).Select(static one => (one.Key, one.Value.N!.Value))],
     };
 
-    private static ReplicaOptions ReplicaOptionsOf(NodeOptions options, ClusterConfiguration first) => options.Gateway.UsesLog
-        ? options.Replica with { UsesLog = true, BeginsClosed = first.LacksLogs || UpgradeRules.IsLate(first, options.Self) }
-        : options.Replica;
+    private static ReplicaOptions ReplicaOptionsOf(NodeOptions options, ClusterConfiguration first) =>
+        options.Replica with { BeginsClosed = first.LacksLogs || UpgradeRules.IsLate(first, options.Self) };
 
-    private static ActorPlan ReplicaOf(NodeOptions options, TreeShape trees, int partition, LoopPartitions loop) =>
-        new(ActorRole.Replica, (ulong)partition, () =>
+    private static ActorPlan ReplicaOf(NodeOptions options, TreeShape trees, int partition) =>
+        new(ActorRole.Replica, (ulong)partition, () => new ReplicaActor(options.Replica, trees)
         {
-            Completeness initial = options.Votes ? Completeness.Refilling : Completeness.Complete;
-            var replica = new ReplicaActor(options.Replica, trees)
-            {
-                Completeness = initial,
-                MakeView = (request, self) => new ViewCoordinator(request, self, options.Replica.StepBytesMax),
-            };
-            loop.Add(partition, replica.Acceptor);
-            return replica;
+            Completeness = options.Votes ? Completeness.Refilling : Completeness.Complete,
+            MakeView = (request, self) => new ViewCoordinator(request, self, options.Replica.StepBytesMax),
         });
 
-    private static ActorPlan[] OrderingOf(NodeOptions options, LoopPartitions[] byLoop) =>
+    private static List<ActorPlan> LogsOf(NodeOptions options, ClusterConfiguration first, LogTails tails, OwnMembers own) =>
     [
-        .. Enumerable.Range(0, options.Topology.Partitions).Select(partition => new ActorPlan(
-            ActorRole.Order, (ulong)partition, () => new OrderActor(options.Gateway, options.Replica, byLoop[partition % byLoop.Length]))),
-        .. byLoop.Select((loop, number) => new ActorPlan(ActorRole.Runs, (ulong)number, () => new RunActor(options.Gateway, loop))),
-        .. byLoop.Select(static (loop, number) => new ActorPlan(ActorRole.Batches, (ulong)number, () => new BatchActor(loop))),
-        .. byLoop.Select((loop, number) => new ActorPlan(
-            ActorRole.Transactions, (ulong)number, () => new TransactionActor(options.Gateway, loop))),
+        .. Enumerable.Range(0, options.Gateway.Gateways)
+            .Select(loop => new ActorPlan(ActorRole.Origin, (ulong)loop, () => new OriginActor(options.Gateway))),
+        new(ActorRole.Upgrade, 0, () => new UpgradeActor(first)),
+        new(ActorRole.Groups, 0, () => new GroupActor(options.Gateway, options.Replica, first, options.StoreId, tails, own)),
     ];
-
-    private static List<ActorPlan> LogsOf(NodeOptions options, ClusterConfiguration first, LogTails tails, OwnMembers own)
-    {
-        Invariant.Require(options.Votes, "a node with logs votes", options.Self);
-        return
-        [
-            .. Enumerable.Range(0, options.Gateway.Gateways)
-                .Select(loop => new ActorPlan(ActorRole.Origin, (ulong)loop, () => new OriginActor(options.Gateway))),
-            new(ActorRole.Upgrade, 0, () => new UpgradeActor(first)),
-            new(ActorRole.Groups, 0, () => new GroupActor(options.Gateway, options.Replica, first, options.StoreId, tails, own)),
-        ];
-    }
 
     private static Refill? RefillOf(NodeOptions options, ClusterConfiguration first)
     {

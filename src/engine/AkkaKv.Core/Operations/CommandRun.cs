@@ -34,10 +34,10 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
     // That of the latest command with a seed. Few commands draw, so its source is made on demand.
     private (ulong Seed, RandomSource? Source) _seeded;
 
-    /// <summary>No primary runs the commands, so their write may be concurrent with others.</summary>
+    /// <summary>No leader runs the commands, so their write may be concurrent with others.</summary>
     public bool IsUnordered { get; init; }
 
-    /// <summary>An owner is unreachable, and may take writes without the primary.</summary>
+    /// <summary>An owner is unreachable, and may take writes without the leader.</summary>
     public bool MissesOwner { get; set; }
 
     /// <summary>A command that only reads gives up at a reply of this size; null for the limit of all replies.</summary>

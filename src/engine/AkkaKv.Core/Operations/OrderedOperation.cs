@@ -6,7 +6,7 @@ using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Operations;
 
-/// <summary>A change of one key that its primary runs in turn.</summary>
+/// <summary>A change of one key that its leader runs in turn.</summary>
 public abstract record OrderedOperation
 {
     /// <summary>The client's bytes in it.</summary>
@@ -14,9 +14,6 @@ public abstract record OrderedOperation
 
     /// <summary>Its effect and its result do not depend on the key's value.</summary>
     public virtual bool Overwrites => false;
-
-    /// <summary>It is a step of a transaction that stores no change, no intent and no outcome.</summary>
-    internal virtual bool IsReadingStep => false;
 }
 
 /// <summary>What a <see cref="WriteOperation"/> requires of the key. The numbers travel between nodes.</summary>
@@ -43,7 +40,7 @@ public sealed record WriteOperation(ValueContent Content, VersionVector Context,
 /// <summary>A command of Redis or memcached with one key.</summary>
 public sealed record CommandOperation : OrderedOperation
 {
-    /// <summary>A primary sends no larger reply to a read, because the reader's node has reserved no memory for it.</summary>
+    /// <summary>A leader sends no larger reply to a read, because the reader's node has reserved no memory for it.</summary>
     public const int ReadBytesMax = 64 << 10;
 
     /// <param name="Parts">Its name and its arguments.</param>

@@ -1,7 +1,7 @@
 using AkkaKv.Api;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Core.Gateway;
-using AkkaKv.Core.Holds;
+using AkkaKv.Core.Intents;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Leaders;
 using AkkaKv.Core.Transactions;
@@ -62,7 +62,7 @@ internal sealed class ClientTransaction(ClientTransactions all, TransactionId id
     }
 
     // A script that is alone defers its writes too, but only in its first attempt.
-    private bool DefersAlone => attempt is { MayShare: false, IsRepeated: false, Style: TransactionStyle.Interactive };
+    private bool DefersAlone => attempt is { MayShare: false, IsRepeated: false, IsInteractive: true };
 
     public void OnRequest(IActorContext context, TransactionRequest request)
     {
@@ -175,7 +175,7 @@ internal sealed class ClientTransaction(ClientTransactions all, TransactionId id
         if (EndsByError(context, error))
             return;
         GatewayOptions options = all.Calls.View.Options;
-        _workspace ??= new Workspace(options.Limits.ValueBytesMax, options.Transactions, new RandomSource(id.Number))
+        _workspace ??= new Workspace(options.Transactions.WrittenBytesMaxOf(options.Limits.ValueBytesMax))
         {
             DefersWrites = attempt.MayShare || DefersAlone,
         };
@@ -267,7 +267,7 @@ internal sealed class ClientTransaction(ClientTransactions all, TransactionId id
     {
         Invariant.Require(_blocked is null, "a blocked client only waits", id.Number);
         bool isRange = steps is [var only] && HeldRanges.IsRange(only.Command);
-        List<TransactionStep>? earlier = _workspace is { HasUnsent: true } && !isRange ? _workspace.TakeRound() : null;
+        List<TransactionStep>? earlier = _workspace is { HasUnsent: true } && !isRange ? _workspace.TakeUnsent() : null;
         (_stage, _deferred) = (Stage.Running, earlier?.Count ?? 0);
         steps = InPresentPart(steps);
         earlier?.AddRange(steps);

@@ -1,6 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Gateway;
-using AkkaKv.Core.Holds;
+using AkkaKv.Core.Intents;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Leaders;
 using AkkaKv.Core.Transactions;
@@ -72,7 +72,7 @@ internal sealed class ClientTransactions(LeaderCalls calls)
     {
         if ((calls.View.NotServing() ?? Shed(context)) is { } refusal)
             context.Send(request.ReplyTo, new TransactionResponse(refusal));
-        else if (request is { Action: TransactionAction.Begin, Attempt: { Program: not null, Keys: [var first, ..] } }
+        else if (request is { Action: TransactionAction.Begin, Attempt: { Program.IsEmpty: false, Keys: [var first, ..] } }
             && LeaderOf(context, first) is { Leader: { } leader } route && (leader != context.Self.Node || context.Self.Number != 0))
             Forward(context, request, route);
         else

@@ -20,7 +20,7 @@ internal sealed class ProgramCall(LeaderCalls calls, TransactionRequest request,
     {
         (TransactionAttempt attempt, TimeSpan timeout) = (request.Attempt, calls.View.Options.Timeout);
         StoreKey key = StoreKey.Holding(attempt.Keys[0].Bucket, attempt.Keys[0].Name.Span);
-        var task = new ProgramTask(calls.View.Ring.Buckets.Current(key), attempt.Program!.Body, attempt.BeganTicks, attempt.IsRepeated);
+        var task = new ProgramTask(calls.View.Ring.Buckets.Current(key), attempt.Program, attempt.BeganTicks, attempt.IsRepeated);
         _counted = calls.View.BeginRequest();
         calls.Begin(context, route.Address, new LeaderCall(task, OnEnded)
         {
@@ -42,8 +42,8 @@ internal sealed class ProgramCall(LeaderCalls calls, TransactionRequest request,
         ended(context, state switch
         {
             ProgramState.Done => new TransactionResponse(Error: null) { Result = call.Reply[1..] },
-            ProgramState.Declined or ProgramState.Misrouted when !IsAborted => null,
-            ProgramState.Declined or ProgramState.Misrouted or ProgramState.Conflict => new TransactionResponse(TransactionErrors.Conflict),
+            ProgramState.Declined when !IsAborted => null,
+            ProgramState.Declined or ProgramState.Conflict => new TransactionResponse(TransactionErrors.Conflict),
             _ => new TransactionResponse(TransactionErrors.Undecided()),
         });
     }

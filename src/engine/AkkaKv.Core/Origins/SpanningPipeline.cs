@@ -1,6 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Gateway;
-using AkkaKv.Core.Holds;
+using AkkaKv.Core.Intents;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Transactions;

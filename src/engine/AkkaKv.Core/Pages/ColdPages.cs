@@ -44,24 +44,6 @@ internal sealed class ColdPages(IRecordReader store) : IRecordReader
         }
     }
 
-    /// <summary>Runs work that another node can do instead, so a cold page ends it and is not read.</summary>
-    public void RunUnlessCold(Action work)
-    {
-        (bool before, _mayWait) = (_mayWait, false);
-        try
-        {
-            work();
-        }
-        catch (ColdPageException)
-        {
-            // The work has left no result.
-        }
-        finally
-        {
-            _mayWait = before;
-        }
-    }
-
 #pragma warning disable CA1064 // It never leaves this class.
     private sealed class ColdPageException(StoreKey page) : Exception
 #pragma warning restore CA1064

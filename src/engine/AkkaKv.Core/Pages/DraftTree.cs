@@ -6,9 +6,6 @@ namespace AkkaKv.Core.Pages;
 /// <summary>The stages of a <see cref="DraftTree"/>.</summary>
 internal enum DraftStage
 {
-    /// <summary>A transaction is changing it. It stays in this stage, and its last version becomes another tree.</summary>
-    Growing,
-
     /// <summary>A fetch brings it from another node. It has no entries yet.</summary>
     Copying,
 
@@ -25,25 +22,18 @@ internal enum DraftStage
     Ended,
 }
 
-/// <summary>A transaction has begun a large draft at this replica's node.</summary>
-internal sealed record DraftBegun(DraftTree Draft) : Message, IDraftNews;
-
-/// <summary>The draft has its last version, and all its pages are saved.</summary>
-internal sealed record DraftCompleted(DraftTree Draft) : Message, IDraftNews;
-
 /// <summary>This node must apply an intent, and does not have its draft open.</summary>
 internal sealed record DraftWanted(StoreKey Key, ulong Digest) : Message, IDraftNews;
 
 /// <summary>A message about drafts for the replica of their key.</summary>
 internal interface IDraftNews;
 
-/// <summary>The entries that a key gets if a transaction commits. See ADR 113.</summary>
+/// <summary>The entries that a key gets if a transaction of an earlier release has committed. See ADR 113.</summary>
 /// <remarks>
 /// An intent names them by their digest. The places of their pages differ from node to node, so each keeps the two roots in an *anchor*:
 /// a page whose number follows from the digest. Invariant: an anchor is read only while the key's record has such an intent, because
 /// only then have all sweeps kept its pages.
 /// </remarks>
-/// <param name="digest">0 while it grows.</param>
 internal sealed class DraftTree(StoreKey key, ulong digest) : UnfinishedTree(StoreKey.OfStored(key.Bytes.ToArray()))
 {
     private const byte AnchorFormat = 3;
@@ -54,9 +44,6 @@ internal sealed class DraftTree(StoreKey key, ulong digest) : UnfinishedTree(Sto
 
     public DraftStage Stage { get; set; }
 
-    /// <summary>An earlier version that its transaction still reads.</summary>
-    public EntryTree Replaced { get; set; } = EntryTree.Empty;
-
     /// <summary>The replica's ticks since it was last needed.</summary>
     public int IdleTicks { get; set; }
 
@@ -65,9 +52,6 @@ internal sealed class DraftTree(StoreKey key, ulong digest) : UnfinishedTree(Sto
 
     /// <summary>It has failed at a full store.</summary>
     public bool LacksSpace { get; set; }
-
-    /// <summary>For a growing one: no owner is still copying its last version.</summary>
-    public bool IsSpread { get; set; }
 
     /// <summary>The sealed draft from which a set's entries were made; null for none.</summary>
     public static DraftTree? Under(SiblingSet set) =>

@@ -38,22 +38,6 @@ public sealed class PageStore(IRecordReader store, PageOptions options)
     public static void Report(IActorContext context, PageUnavailableException failure) =>
         context.Send(new Address(context.Self.Node, ActorRole.Gateway, 0), new StoreRecordDamaged(failure.Page, StoreSpace.Pages));
 
-    /// <summary>As <see cref="ObjectHead.EncodeChange"/>, for a change that this node's replica gets too.</summary>
-    public static ReadOnlyMemory<byte> Propose(IActorContext context, StoreKey key, SiblingSet from, SiblingSet set)
-    {
-        if (set.IsPaged && Of(context).Values.Find(key) is { } value)
-            value.Proposed = set.StoredEntries;
-
-        // The owners have copied the draft before they stored its intent.
-        if (DraftTree.Under(set) is { } draft)
-            return ObjectHead.EncodeChange(from.With(draft.Entries), set);
-        // A primary that has the payload from another owner must store it first.
-        return key.IsStrong || KeptIn(context, from, set) is not { IsEmpty: false } kept
-            || context.Store.VersionOf(key) != VersionHash.Of(from)
-            ? ObjectHead.EncodeChange(from, set)
-            : kept;
-    }
-
     /// <summary>As <see cref="ObjectHead.EncodeChange"/>, and without a <see cref="KeptPayload"/>.</summary>
     public static ReadOnlyMemory<byte> EncodeChange(IActorContext context, SiblingSet from, SiblingSet set) =>
         KeptIn(context, from, set) is { IsEmpty: false } kept ? kept : ObjectHead.EncodeChange(from, set);

@@ -92,8 +92,6 @@ internal sealed class SweepCoordinator(PageStore pages, StoreKey key, StoreKey? 
         }
 
         pages.Unfinished.FindAll(tree => tree.Key.Equals(key)).ForEach(tree => Add(tree.Entries));
-        foreach (DraftTree draft in pages.DraftsOf(key))
-            Add(draft.Replaced);
         _snapshots = pages.Snapshots.TreesOf(context, key);
         bool isChanging = value is { ChangeList: not null, Durable: null }
             || value?.Versions.Exists(version => version.Base != value.ChangeList?.Base.Tree) is true;

@@ -43,12 +43,6 @@ public sealed class RecoveryActor(ulong storeId, int partitions) : Actor
         Unsynced,
 
         /// <summary>The replica votes, but may lack ordered writes, which the refill brings.</summary>
-        /// <remarks>
-        /// The refill must begin after the scans for registers:
-        /// 1. This node votes for an accept that the primary has not synced yet, and loses its disk.
-        /// 2. If the accept is still not durable at the scan, the primary asks for all votes again.
-        /// 3. Otherwise each later comparison finds it.
-        /// </remarks>
         Refilling,
 
         Complete,
@@ -102,7 +96,7 @@ public sealed class RecoveryActor(ulong storeId, int partitions) : Actor
             if (hasRegisters)
                 _stages[partition] = Stage.Unsynced;
             if (_isRecorded)
-                Allow(context, partition, lacksOrderedKeys: false);
+                Allow(partition, lacksOrderedKeys: false);
             else
                 _waiting.Enqueue(partition);
         }
@@ -113,10 +107,7 @@ public sealed class RecoveryActor(ulong storeId, int partitions) : Actor
 
     private void OnRing(IActorContext context, RingSnapshot ring)
     {
-        bool wasFounded = _ring is { IsFounded: true };
         _ring = ring;
-        for (int partition = 0; partition < partitions && !wasFounded; partition++)
-            TellReplica(context, partition);
         TellFounding(context);
         Requeue();
     }
@@ -150,7 +141,7 @@ public sealed class RecoveryActor(ulong storeId, int partitions) : Actor
     {
         if (isComplete && !_withoutFloor.Any(member => _ring!.OwnsInEitherHalf(member, partition)))
         {
-            Allow(context, partition, lacksOrderedKeys);
+            Allow(partition, lacksOrderedKeys);
             return;
         }
 
@@ -168,21 +159,13 @@ public sealed class RecoveryActor(ulong storeId, int partitions) : Actor
         TellFounding(context);
     }
 
-    private void Allow(IActorContext context, int partition, bool lacksOrderedKeys)
+    private void Allow(int partition, bool lacksOrderedKeys)
     {
         _stages[partition] = lacksOrderedKeys ? Stage.Refilling : Stage.Complete;
         if (lacksOrderedKeys)
             _waiting.Enqueue(partition);
         else
             _allowed++;
-        TellReplica(context, partition);
-    }
-
-    private void TellReplica(IActorContext context, int partition)
-    {
-        var replica = new Address(context.Self.Node, ActorRole.Replica, (ulong)partition);
-        if (_ring is { IsFounded: true } && _stages[partition] != Stage.Empty)
-            context.Send(replica, new VotingAllowed(LacksOrderedKeys: _stages[partition] != Stage.Complete));
     }
 
     private void TellFounding(IActorContext context)

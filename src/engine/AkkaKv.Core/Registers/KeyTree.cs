@@ -28,8 +28,6 @@ internal sealed class KeyTree(EntryTree entries)
 
     public EntryTree Entries => entries;
 
-    public bool IsEmpty => entries.Count == 0;
-
     /// <summary>False also for a tree with only <see cref="RecordedIds"/>, which are bookkeeping.</summary>
     public bool HasKeys => entries.Summary.Live > 0;
 

@@ -14,7 +14,7 @@ namespace AkkaKv.Core.Registers;
 /// </remarks>
 /// <param name="Catalog">The epoch of the buckets' settings that it is from.</param>
 /// <param name="Millis">0 without a history, and for a register that is no tag.</param>
-/// <param name="NowMillis">The proposer's time. That of a request is behind if its node has just started with a wrong clock.</param>
+/// <param name="NowMillis">The leader's time. That of a request is behind if its node has just started with a wrong clock.</param>
 [StructLayout(LayoutKind.Auto)]
 internal readonly record struct NameRetention(long Catalog, long Millis, long NowMillis = 0)
 {

@@ -13,7 +13,7 @@ using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Registers;
 
-/// <summary>Runs one request on a register's content: the change function of CASPaxos.</summary>
+/// <summary>Runs one request on a register's content.</summary>
 /// <param name="version">For all that the request writes; larger than every version in the content.</param>
 /// <param name="valueBytesMax">The largest value of the cluster.</param>
 internal sealed class RegisterChange(RegisterContent content, RegisterRequest call, long version, LockRules locks, int valueBytesMax)
@@ -37,7 +37,7 @@ internal sealed class RegisterChange(RegisterContent content, RegisterRequest ca
     /// <summary>In a transaction: its first version. A draft and its replay number differently, so no condition may match these.</summary>
     public long FirstUnseenVersion { get; init; } = long.MaxValue;
 
-    /// <inheritdoc cref="Proposer.FirstVersionAfterLoss"/>
+    /// <summary>A key with a lower version may have had later writes on copies that are lost; 0 if there was no such loss.</summary>
     public long FirstVersionAfterLoss { get; init; }
 
     private IReadOnlyList<StrongStep> Steps => call.Request.Steps;

@@ -23,10 +23,6 @@ internal sealed class RegisterCommands(
 
     private ReadOnlyMemory<byte> Key => calls[0].Request.Steps[0].Key;
 
-    public static bool ShareKey(RegisterRequest one, RegisterRequest other) =>
-        other.Operation is CommandOperation { IsCleanup: false }
-        && one.Request.Steps[0].Key.Span.SequenceEqual(other.Request.Steps[0].Key.Span);
-
     /// <summary>A key as commands read it.</summary>
     public static Sibling[] ValuesOf(KeyEntry? key) => key is null ? [] : [SiblingOf(key)];
 

@@ -51,9 +51,6 @@ public sealed record RegisterContent(
 
     public LockEntry? LockOf(ReadOnlyMemory<byte> name) => Locks.FirstOrDefault(entry => entry.Name.Span.SequenceEqual(name.Span));
 
-    public RegisterContent With(AttemptMark mark) =>
-        this with { Marks = [.. Marks.Where(other => other.Node != mark.Node).TakeLast(MarksMax - 1), mark] };
-
     /// <summary>The encoded content without its tree. It is a tombstone, or expires, when the reaper may remove the register.</summary>
     public ValueContent ToValue(long nowMillis)
     {
@@ -97,6 +94,4 @@ public sealed record LockLease(string Owner, long Version, long Millis);
 /// <param name="Result">Encoded; without steps when a condition failed, and empty after an error.</param>
 public sealed record RecordedId(string Id, ulong StepsHash, long AtMillis, ReadOnlyMemory<byte> Result);
 
-/// <param name="Node">The hash of the proposer's node.</param>
-/// <param name="Incarnation">See <see cref="Proposer.Incarnation"/>.</param>
 public readonly record struct AttemptMark(ulong Node, ulong Incarnation, ulong Attempt);

@@ -151,26 +151,6 @@ internal sealed class RegisterParts
     public StrongResult? ResultOf(ReadOnlyMemory<byte> committed, StrongResult? own) =>
         (own ?? RegisterCodec.DecodeResult(committed)) is { } result && result.Steps.Count == Request.Steps.Count ? result : null;
 
-    /// <summary>Replaces the pending versions of a result.</summary>
-    /// <param name="committed">The result of the commit: an encoded result unless that is given, and each register's version.</param>
-    /// <returns>Null when these bytes are malformed.</returns>
-    public StrongResult? WithVersions(ReadOnlyMemory<byte> committed, StrongResult? pending)
-    {
-        int resultBytes = committed.Length - (sizeof(ulong) * Registers.Length);
-        if (resultBytes < 0 || (pending = ResultOf(committed[..resultBytes], pending)) is null)
-            return null;
-        var versions = new ByteReader(committed[resultBytes..]);
-        StepResult[] results = [.. pending.Steps];
-        foreach (int[] part in _positions)
-        {
-            long shift = (long)versions.UInt64() - RegisterSteps.PendingVersion;
-            foreach (int at in part.Where(at => results[at].Version >= RegisterSteps.PendingVersion))
-                results[at] = results[at] with { Version = results[at].Version + shift };
-        }
-
-        return pending with { Steps = results };
-    }
-
     private IEnumerable<StrongStep> StepsOf(int part) => _positions[part].Select(at => Request.Steps[at]);
 
     private StrongResult PassedChecksOf(int part) =>

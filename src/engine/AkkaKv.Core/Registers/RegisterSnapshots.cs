@@ -25,7 +25,7 @@ internal static class RegisterSnapshots
         return read with { Steps = [step with { Part = part with { Entries = null, Snapshot = name } }] };
     }
 
-    public static KvResult<StrongResult> Read(IActorContext context, RegisterRequest call)
+    public static KvResult<StrongResult> Read(IActorContext context, RegisterSnapshotRequest call)
     {
         StrongStep step = call.Request.Steps[0];
         if (PartSnapshots.Find(context, call.Key, step.Part!) is not { } kept)

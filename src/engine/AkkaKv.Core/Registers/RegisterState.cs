@@ -6,11 +6,11 @@ using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Registers;
 
-/// <summary>What an acceptor knows of one register. Source: Rystsov, "CASPaxos: Replicated State Machines without logs", 2018.</summary>
+/// <summary>One register as a replica stores it.</summary>
 /// <remarks>
-/// A ballot is a round and, in its low 16 bits, a position in that round. An acceptor promises each round once, so at most one
-/// proposer wins it and may use all its ballots. The state is stored as a sibling set whose two writers are the two numbers. The merge
-/// of such sets keeps the larger promise and the later value, so transfers, repairs and backups need not know registers (ADR 61).
+/// A ballot is a round and, in its low 16 bits, a position in that round. Earlier releases promised rounds to the writers of a register,
+/// and its versions must stay above those. The state is stored as a sibling set whose two writers are the two numbers. The merge
+/// of such sets keeps the larger promise and the later value, so transfers, repairs and backups need not know registers.
 /// </remarks>
 /// <param name="Promised">The highest round that was promised; at least the round of the value.</param>
 /// <param name="Accepted">The ballot of the value; of round 0 when there is none.</param>
@@ -28,9 +28,6 @@ public readonly record struct RegisterState(ulong Promised, ulong Accepted, Valu
 
     // A tombstone, so that a register with only a promise is reaped too.
     private static readonly ValueContent NoValue = new(default, null, 0, IsTombstone: true);
-
-    /// <summary>False while a proposer has a promise and has not used it. A merged value counts as a vote only if this is true.</summary>
-    public bool IsCurrent => Promised == RoundOf(Accepted);
 
     /// <summary>The entries of the content's <see cref="KeyTree"/>.</summary>
     internal EntryTree Entries { get; init; } = EntryTree.Empty;
@@ -57,7 +54,7 @@ public readonly record struct RegisterState(ulong Promised, ulong Accepted, Valu
     /// <summary>The key of a partition's floor: a round that no reaped register of the partition has exceeded.</summary>
     public static StoreKey FloorKeyOf(int partition, int partitions) => ReservedKeyOf(partition, partitions, sizeof(ulong));
 
-    /// <summary>The key whose promise is the term of a partition's primary. It is stored like a floor.</summary>
+    /// <summary>The key whose promise is the term of a partition's primary in an earlier release. It is stored like a floor.</summary>
     public static StoreKey TermKeyOf(int partition, int partitions) => ReservedKeyOf(partition, partitions, TermNameBytes);
 
     public static bool IsTermKey(StoreKey key) =>
@@ -92,20 +89,8 @@ public readonly record struct RegisterState(ulong Promised, ulong Accepted, Valu
             : new SiblingSet(Logged(VersionVector.Of(promise, dot)), [new VersionedValue(dot, Value)]);
     }
 
-    /// <summary>The set to which the change of a later accept refers. Every acceptor with this value covers it.</summary>
-    internal SiblingSet ToBase() => Entries.IsPaged ? (this with { Promised = RoundOf(Accepted) }).ToSet() : SiblingSet.Empty;
-
     /// <returns>Null for the content of a newer release.</returns>
     public RegisterContent? Decode() => RegisterCodec.Decode(Value) is var head && head is not null && Entries.Count > 0
         ? head with { Tree = new KeyTree(Entries) }
         : head;
-
-    /// <summary>The state after a prepare or an accept; null when the acceptor refuses it.</summary>
-    public RegisterState? After(RegisterVoteRequest vote)
-    {
-        ulong round = RoundOf(vote.Ballot);
-        if (vote.Kind == VoteKind.Prepare)
-            return round > Promised ? this with { Promised = round } : null;
-        return round >= Promised && Accepted <= vote.Known ? new RegisterState(round, vote.Ballot, vote.Value ?? NoValue) : null;
-    }
 }

@@ -9,7 +9,7 @@ namespace AkkaKv.Core.Registers;
 
 /// <summary>Runs one step of an upload to a strong key. See ADR 106.</summary>
 /// <remarks>
-/// The owners agree on each step as on any write, so an upload survives the loss of its proposer. Invariant: only the commit changes what
+/// Each step is an entry of the log, so an upload survives the loss of its leader. Invariant: only the commit changes what
 /// a reader sees, and it needs all earlier steps. A key has one upload, and a later one replaces it.
 /// </remarks>
 internal sealed class RegisterUpload(RegisterContent content, KeyWrites keys, ReadOnlyMemory<byte> name, long nowMillis)

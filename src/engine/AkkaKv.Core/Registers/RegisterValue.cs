@@ -2,49 +2,31 @@ using System.Text;
 using AkkaKv.Api;
 using AkkaKv.Commands.Protocol;
 using AkkaKv.Commands.Values;
-using AkkaKv.Core.Holds;
+using AkkaKv.Core.Intents;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Registers;
 
-/// <summary>A register at its proposer, for transactions. Its intent is a key without a name, which no client can use.</summary>
+/// <summary>A register as the commands of a transaction change it. It is immutable, so a change costs nothing until it is stored.</summary>
 /// <param name="Origin">The request that has read it.</param>
 /// <param name="Ballot">The version of that request.</param>
-internal sealed record RegisterValue(RegisterContent Content, RegisterRequest Origin, long Ballot, int ValueBytesMax) : HeldValue
+internal sealed record RegisterValue(RegisterContent Content, RegisterRequest Origin, long Ballot, int ValueBytesMax)
 {
+    // The bytes of values that the commands of one step may go through, on an event loop.
+    private const long WorkBytesMax = 256 << 20;
+
+    // So many commands of one key share the decoding of its value.
+    private const int SharedCommandsMax = 256;
+
     // Leases have ended before the value was read, so a replay finds the same ones.
     private static readonly LockRules Frozen = new(static _ => TimeSpan.Zero);
 
-    private readonly RegisterContent _atStart = Content;
+    public required StoreKey Key { get; init; }
 
-    public override ulong Version => Content.Keys.Select(static key => StableHash.Of(key.Name.Span, (ulong)key.Version))
-        .Concat(Content.Leases.Select(static lease => (ulong)lease.Version))
-        .Concat(Content.Ids.TakeLast(1).Select(static id => StableHash.Of(Encoding.ASCII.GetBytes(id.Id))))
-        .Aggregate(Content.Tree.Entries.Digest, WatchedVersion.Mix);
-
-    public override ulong History => WatchedVersion.Mix(Version, Content.Marks is [.., var last] ? last.Attempt : 0);
-
-    public override ReadOnlyMemory<byte> Intent => Content.Intent;
-
-    // The client has its versions from the prepare.
-    public override ReadOnlyMemory<byte> Basis
-    {
-        get
-        {
-            var output = new ByteWriter(sizeof(ulong));
-            output.UInt64(WriteVersion);
-            return output.Written;
-        }
-    }
-
-    public override ulong WriteVersion => (ulong)Ballot;
-
-    public override bool NeedsRead => Origin.NeedsRound;
-
-    public override bool HasGrown => Content.Bytes + Content.Tree.Entries.Bytes > _atStart.Bytes + _atStart.Tree.Entries.Bytes
-        && (Content.Bytes > _atStart.Bytes || Growth.AddsData(_atStart.Tree.Entries, Content.Tree.Entries));
+    /// <summary>All commands run at this time.</summary>
+    public required long NowMillis { get; init; }
 
     /// <summary>Its steps get their versions at once, and not at a replay.</summary>
     public bool HasFinalVersions { get; init; }
@@ -57,63 +39,30 @@ internal sealed record RegisterValue(RegisterContent Content, RegisterRequest Or
     /// <summary>The requests that have changed it in this transaction. Each has the next version.</summary>
     private int Requests { get; init; }
 
-    /// <summary>Runs an access in its turn among the requests of a register.</summary>
-    public static (KvResult<StrongResult> Result, RegisterContent Content) Access(
-        IActorContext context, RegisterContent content, RegisterRequest call, long version, LockRules locks, int valueBytesMax)
-    {
-        if (content.Intent.IsEmpty)
-        {
-            RegisterRequest empty = call with { Request = call.Request with { Steps = [] } };
-            var expiry = new RegisterChange(content, empty, version, locks, valueBytesMax) { Recent = RecentTimes.Of(context) };
-            _ = expiry.Run();
-            content = expiry.Content;
-        }
-
-        var value = new RegisterValue(content, call with { Operation = null }, version, valueBytesMax)
-        {
-            Key = call.Key,
-            NowMillis = call.NowMillis,
-        };
-        if (!((KeyAccess)call.Operation!).Run(context, value).TryGetValue(out AccessResult? done, out KvError? error))
-            return (error, content);
-        RegisterContent after = ((RegisterValue)done.Value).Content;
-        if (!ReferenceEquals(after, content) && after.Intent.IsEmpty)
-            after = RecordedIds.WithoutOld(after, call, RecentTimes.Of(context));
-        return (HeldRegisterRequest.ResultOf(TransactionCodec.Encode(done.Reply)), after);
-    }
-
-    public override KvResult<HeldValue> Run(IActorContext context, IReadOnlyList<CommandOperation> commands, List<CommandResult> results) =>
+    /// <param name="results">Gets one for each command that has run. Those past the limit of work do not; the first does.</param>
+    public KvResult<RegisterValue> Run(IActorContext context, IReadOnlyList<CommandOperation> commands, List<CommandResult> results) =>
         Run(context, commands, results, preparedVersion: null);
 
-    public override HeldValue WithIntent(IActorContext context, ReadOnlyMemory<byte> intent)
-    {
-        var others = Content.Keys.RemoveAll(static key => key.Name.IsEmpty);
-        var entry = new KeyEntry(Name: default, Version: 0, FencingToken: 0, new ValueContent(intent, null, NowMillis));
-        return this with { Content = Content with { Keys = intent.IsEmpty ? others : others.Insert(0, entry) } };
-    }
+    /// <summary>The intent of an earlier release is a key without a name, which no client can use.</summary>
+    public RegisterValue WithoutIntent() =>
+        this with { Content = Content with { Keys = Content.Keys.RemoveAll(static key => key.Name.IsEmpty) } };
 
-    // Another owner may have the hold. A new instance is written under a later ballot, which refuses that owner's pinned prepare.
-    public override HeldValue Fenced() => this with { Content = Content with { } };
-
-    // The commands have run on this very content, so only a faulty peer's intent can fail.
-    public override HeldValue Replay(IActorContext context, Intent intent) =>
+    /// <summary>The value after the commands of a committed intent. Their work has no limit.</summary>
+    /// <remarks>The node that took it may have had a higher limit of values, unless that is a setting outside 1 to 16 MiB.</remarks>
+    public RegisterValue Replay(IActorContext context, Intent intent) =>
         (this with
         {
             NowMillis = intent.NowMillis,
-            ValueBytesMax = ReplayedBytesMaxOf(ValueBytesMax),
+            ValueBytesMax = ValueBytesMax is < 1 << 20 or > 16 << 20 ? ValueBytesMax : 16 << 20,
             Origin = Origin with { Work = WorkLimits.OfReplay },
         })
-            .Run(context, intent.Commands, [], (long)new ByteReader(intent.Basis).UInt64()).ValueOrDefault is RegisterValue after
+            .Run(context, intent.Commands, [], (long)new ByteReader(intent.Basis).UInt64()).ValueOrDefault is { } after
             ? after with { ValueBytesMax = ValueBytesMax, Origin = Origin }
             : this;
 
-    public override SiblingSet ToDraft() =>
-        new RegisterState(Promised: 1, WriteVersion, Content.ToValue(NowMillis)) { Entries = Content.Tree.Entries }.ToSet();
-
-    public override HeldValue WithEntries(EntryTree entries) => this with { Content = Content with { Tree = new KeyTree(entries) } };
-
-    // The versions in a draft are those of a read. The client has got that of the prepare.
-    public override HeldValue Adopt(SiblingSet draft, Intent intent)
+    /// <summary>The value after a committed intent with a draft.</summary>
+    /// <remarks>The versions in a draft are those of a read. The client has got that of the prepare.</remarks>
+    public RegisterValue Adopt(SiblingSet draft, Intent intent)
     {
         RegisterContent content = RemovalMarks.InPlaceOf(RegisterState.Of(draft).Decode() ?? Content, Content);
         var writes = new KeyWrites(CallOf(Origin.Request), (long)new ByteReader(intent.Basis).UInt64(), ValueBytesMax);
@@ -141,7 +90,7 @@ internal sealed record RegisterValue(RegisterContent Content, RegisterRequest Or
     private static StrongStep DescriptionOf(StrongStep step) =>
         new(step.IsOfLock ? StepKind.Inspect : step.WritesKey ? StepKind.Get : step.Kind, step.Key);
 
-    private KvResult<HeldValue> Run(
+    private KvResult<RegisterValue> Run(
         IActorContext context, IReadOnlyList<CommandOperation> commands, List<CommandResult> results, long? preparedVersion)
     {
         (RegisterContent content, long workBytes, int requests) = (Content, 0, Requests);
@@ -171,7 +120,7 @@ internal sealed record RegisterValue(RegisterContent Content, RegisterRequest Or
     {
         ReadOnlyMemory<byte> name = NameOf(commands[results.Count]);
         RegisterRequest call = CallOf(new StrongRequest(Key.Bucket, [new StrongStep(StepKind.Put, name)]));
-        RegisterRequest[] calls = [.. commands.Skip(results.Count).Take(RequestBatch.RequestsMax)
+        RegisterRequest[] calls = [.. commands.Skip(results.Count).Take(SharedCommandsMax)
             .TakeWhile(next => NameOf(next).Span.SequenceEqual(name.Span)).Select(next => call with { Operation = next })];
         var run = new RegisterCommands(content, calls, version, Frozen, ValueBytesMax);
         results.AddRange(run.Run(context.Random, calls.Length).Select(static result => result.ValueOrDefault is { Steps: [var step] } done
@@ -204,3 +153,6 @@ internal sealed record RegisterValue(RegisterContent Content, RegisterRequest Or
     private RegisterRequest CallOf(StrongRequest request) =>
         Origin with { Request = request, NowMillis = NowMillis, TransactionBallot = Ballot };
 }
+
+/// <param name="Change">The kind of its write; null when it has changed nothing.</param>
+public readonly record struct CommandResult(ReadOnlyMemory<byte> Reply, KeyEventKind? Change = null);

@@ -134,8 +134,7 @@ internal sealed class DamagedRecords(ReplicaOptions options, DotAllocator dots)
         GaveUp(context, work);
     }
 
-    // The owners that reads ask: every acknowledged write is on W of them. A lost vote may be known only to its proposer, which may
-    // be an owner in either ring.
+    // The owners that reads ask: every acknowledged write is on W of them. During a change they may be in either ring.
     private Address[] OthersOf(IActorContext context)
     {
         if (_ring is null)

@@ -48,10 +48,6 @@ internal sealed class IncomingObjects(ReplicaPages pages, StagedRecords<SiblingS
         SiblingSet? resolved = null;
         if (!pages.Deferred.TryRunWarm(context, work, change, () => resolved = Deltas.Resolve(held, head, isLogged)))
             return null;
-
-        // The payload has left since this node has read it as the primary, and no other node has the write yet.
-        if (resolved is null && head.KeepsPayload && change is ReplicaChange.OrderVote { Request.Decoded: { } own })
-            return Resolve(context, work, change, SiblingSetCodec.Encode(own), sender);
         return resolved is null ? pages.CatchUps.Await(context, work, change, head, sender) : Store.Paged(work.Key, resolved);
     }
 

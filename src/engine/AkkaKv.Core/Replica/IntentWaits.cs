@@ -1,5 +1,5 @@
 using AkkaKv.Api;
-using AkkaKv.Core.Holds;
+using AkkaKv.Core.Intents;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Versions;
 
@@ -14,9 +14,9 @@ internal sealed record IntentWaitDue(StoreKey Key) : Message;
 /// 1. A client gets the reply to its MSET, and deletes one of the keys without a context.
 /// 2. The delete removes the old value.
 /// 3. The intent is applied, and the key is back.
-/// The wait has a limit, because an unordered write needs no primary.
+/// The wait has a limit, because an unordered write needs no leader.
 /// </remarks>
-internal sealed class IntentWaits(StagedRecords<SiblingSet, ReplicaChange> records, RingFence fence)
+internal sealed class IntentWaits(StagedRecords<SiblingSet, ReplicaChange> records)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(2);
@@ -42,7 +42,7 @@ internal sealed class IntentWaits(StagedRecords<SiblingSet, ReplicaChange> recor
             return false;
 
         // The intent of an earlier release has no coordinator.
-        if (fence.UsesLog && since == context.Now)
+        if (since == context.Now)
             context.Send(new Address(context.Self.Node, ActorRole.Origin, 0), new IntentDue(put.Request.Key) { IsAwaited = true });
         _waiting.Add(put.Request.Key, [put]);
         context.StartTimer(Pause, new IntentWaitDue(put.Request.Key));

@@ -1,6 +1,7 @@
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Pages;
 using AkkaKv.Core.Registers;
+using AkkaKv.Core.Trees;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Replica;
@@ -36,7 +37,8 @@ internal sealed class LoggedWrites(StagedRecords<SiblingSet, ReplicaChange> reco
     private LogTails? _tails;
     private int _partition;
 
-    public void Start(IActorContext context) => (_tails, _partition) = (context.Shared.Find<LogTails>(), (int)context.Self.Number);
+    public void Start(IActorContext context) =>
+        (_tails, _partition, records.Unread) = (context.Shared.Find<LogTails>(), (int)context.Self.Number, UnreadChanges.Of(context));
 
     public void Merge(IActorContext context, LoggedChange logged)
     {
@@ -52,6 +54,16 @@ internal sealed class LoggedWrites(StagedRecords<SiblingSet, ReplicaChange> reco
             return;
         ReadOnlyMemory<byte> stored = unread.IsAtRest(key) && context.Store.TryRead(key, out ReadOnlyMemory<byte> found) ? found : default;
         records.Change(context, key, change, stored);
+    }
+
+    /// <summary>The store has answered one of the <see cref="UnreadChanges"/>.</summary>
+    public void OnWritten(IActorContext context, StoreWriteResponse done)
+    {
+        (LoggedChange change, ulong version) = records.Unread!.Remove(context, done.Ticket);
+        unread.OnWritten(context, change, version, done.Outcome);
+        if (done.Outcome == StoreOutcome.Done)
+            pages.CatchUps.OnChanged(context, change.Key);
+        change.End(context, ReplicaOutcomes.Of(done.Outcome));
     }
 
     /// <inheritdoc cref="LogTails.MayReap"/>
@@ -84,11 +96,26 @@ internal sealed class LoggedWrites(StagedRecords<SiblingSet, ReplicaChange> reco
     {
         (StoreKey key, PageStore store) = (logged.Key, pages.Store);
         if (!unread.Holds(context, key, logged.Includes) || store.Values.Find(key) is not null
-            || AcceptTraits.BallotOf(key, logged.Object, null, store.Options.Shape.InlineBytesMax, out RecordLife life, out _) is null)
+            || LifeOf(key, logged.Object, store.Options.Shape.InlineBytesMax) is not { } life)
             return false;
-        ulong ticket = records.Accepts!.Add(new(key, logged.Includes, life.State.Version, 0, 0, 0, 0, default, null) { Logged = logged });
+        ulong ticket = records.Unread!.Add(logged, life.State.Version);
         context.SendToStore(
             new StoreWriteRequest(key, logged.Object, ticket, context.Self) { FreesSpace = true, Life = life, Sync = SyncNeed.Later });
         return true;
+    }
+
+    // Null for an object that is malformed or needs pages. The usual one is not decoded.
+    private static RecordLife? LifeOf(StoreKey key, ReadOnlyMemory<byte> bytes, long inlineBytesMax)
+    {
+        if (SiblingSetCodec.TryReadLone(bytes, out _, out long end, out ulong ballot) && ballot > 0 && !key.IsDecision)
+        {
+            var state = new IndexState(Presence.Plain, VersionHash.Of(new Dot(OrderBallot.Writer, ballot)), end);
+            return new RecordLife(end, IsDead: false) { State = state, IsReplaceable = true };
+        }
+
+        if (!SiblingSetCodec.TryDecode(bytes, out SiblingSet set) || set.StoredEntries.Bytes > inlineBytesMax
+            || ReplicaDrafts.NamedBy(key, set) != 0)
+            return null;
+        return WriteTraits.LifeOf(key, set) with { State = IndexStates.Of(key, set), IsReplaceable = Layers.IsReplaceable(set) };
     }
 }

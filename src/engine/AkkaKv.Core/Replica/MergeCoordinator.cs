@@ -20,26 +20,6 @@ internal sealed class MergeCoordinator(
         new MergeCoordinator(context.Self, merge with { Source = merge.Source ?? merge.ReplyTo.Node }, bundle.Objects, (then, outcome) =>
             then.Send(merge.ReplyTo, new ReplicaMergeResponse(merge.Ticket, outcome))));
 
-    /// <summary>For an actor of a partition that cannot open another node's object: its own replica catches up with that node.</summary>
-    /// <param name="resume">Makes the actor's next message from an object that includes the given one; from null after a failure.</param>
-    public static void CatchUp(
-        IActorContext context, StoreKey key, ReadOnlyMemory<byte> foreign, NodeId source, long epoch,
-        Func<ReadOnlyMemory<byte>?, Message> resume)
-    {
-        Address actor = context.Self;
-        var merge = new ReplicaMergeRequest(key, foreign, 0, actor, epoch) { Source = source, UsesReserve = actor.Role == ActorRole.Order };
-        context.Spawn(ActorRole.Request, new MergeCoordinator(actor with { Role = ActorRole.Replica }, merge, [foreign], (then, outcome) =>
-            then.Send(actor, outcome == ReplicaOutcome.Done && PageStore.Of(then).TryRead(then, key) is { } own
-                ? resume(SiblingSetCodec.Encode(own))
-                : resume(default(ReadOnlyMemory<byte>?)))));
-    }
-
-    /// <summary>The same for a primary. The vote arrives again, with the own replica's merge in place of its object.</summary>
-    public static void CatchUp(IActorContext context, StoreKey key, OrderVoteResponse vote, NodeId source, long epoch) =>
-        CatchUp(context, key, vote.Object, source, epoch, merged => merged is { } bytes
-            ? vote with { Object = bytes }
-            : new OrderVoteResponse(vote.Ticket, RegisterOutcome.Unsure, vote.Promised));
-
     public override void Start(IActorContext context) => Continue(context);
 
     public override void Receive(IActorContext context, Message message)

@@ -12,9 +12,7 @@ internal static class PatchRules
     private const int EditBytesMin = 32;
 
     /// <summary>Such a change waits while a record is being written. An owner that is behind would else write each version whole.</summary>
-    public static bool MayBePatch(ReplicaChange change) =>
-        change is ReplicaChange.OrderVote { Request.Object.Span: [KeptPayload.Format, ..] }
-            or ReplicaChange.Merge { Logged.Object.Span: [KeptPayload.Format, ..] };
+    public static bool MayBePatch(ReplicaChange change) => change is ReplicaChange.Merge { Logged.Object.Span: [KeptPayload.Format, ..] };
 
     /// <summary>False when the key surely has no patch, stored or under way.</summary>
     public static bool MayHavePatch(IActorContext context, PageStore pages, StagedWork<SiblingSet, ReplicaChange> work) =>

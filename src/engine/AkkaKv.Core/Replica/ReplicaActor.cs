@@ -1,4 +1,4 @@
-using AkkaKv.Core.Holds;
+using AkkaKv.Core.Intents;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Pages;
 using AkkaKv.Core.Registers;
@@ -30,7 +30,6 @@ public sealed class ReplicaActor : Actor
     private readonly ReplicaWrites _writes;
     private readonly ReplicaScans _scans;
     private readonly ReplicaQueries _queries;
-    private readonly Proposer _proposer;
     private readonly Dictionary<ulong, ReplicaReadRequest> _reads = [];
 
     public ReplicaActor(ReplicaOptions options, TreeShape shape)
@@ -43,21 +42,13 @@ public sealed class ReplicaActor : Actor
             KnownVersionOf = (context, key) => _fence.IsClosed ? _writes!.VersionAtRestOf(context, key) : null,
         };
         _clearing = new ReplicaClearing(options.ClearingKeysMax);
-        _proposer = new Proposer(options.UnderWayMax, options.ValueBytesMax, options.StructureBytesMax, shape.Partitions)
-        {
-            CatchUp = ReplicaVotes.CatchUp,
-        };
-        var votes = new ReplicaVotes(_proposer, _fence, _bound);
-        _writes = new ReplicaWrites(options, _bound, _tree, _dots, _clearing, votes, _fence, shape.Partitions);
-        Acceptor = _writes.Order;
+        _writes = new ReplicaWrites(options, _bound, _tree, _dots, _clearing, _fence);
         _scans = new ReplicaScans(shape.Partitions);
         _queries = new ReplicaQueries(shape.Partitions, _writes.TakeTicket);
     }
 
     /// <summary>The initial value holds until the first <see cref="CompletenessChanged"/>.</summary>
-    internal Completeness Completeness { get => _writes.Completeness; init => _writes.Completeness = value; }
-
-    internal OrderAcceptor Acceptor { get; }
+    internal Completeness Completeness { get; set; }
 
     /// <summary>Makes the actor that answers a read of a paged value for this replica.</summary>
     internal Func<ReplicaViewRequest, Address, Actor>? MakeView { get; init; }
@@ -65,7 +56,6 @@ public sealed class ReplicaActor : Actor
     public override void Start(IActorContext context)
     {
         _writes.Pages.Start(context);
-        Acceptor.Start(context);
         _writes.Logged.Start(context);
     }
 
@@ -73,7 +63,7 @@ public sealed class ReplicaActor : Actor
     {
         switch (message)
         {
-            case StoreWriteResponse done when StagedAccepts.Asked(done): Acceptor.OnWritten(context, done); break;
+            case StoreWriteResponse done when UnreadChanges.Asked(done): _writes.Logged.OnWritten(context, done); break;
             case ReplicaReadRequest read: OnRead(context, read); break;
             case LoggedChange change: _writes.Logged.Merge(context, change); break;
             case TailPassed passed: OnTailPassed(context, passed); break;
@@ -82,8 +72,8 @@ public sealed class ReplicaActor : Actor
             case ReplicaMergeRequest merge: OnMerge(context, merge); break;
             case ReplicaScanRequest scan: OnScan(context, scan); break;
             case RingChanged changed: OnRing(context, changed.Ring); break;
-            case CompletenessChanged changed: _writes.Completeness = changed.Completeness; break;
-            case ReplicaAgesRequest ages: _writes.Ages.Answer(context, ages, _proposer); break;
+            case CompletenessChanged changed: Completeness = changed.Completeness; break;
+            case ReplicaAgesRequest ages: _writes.Ages.Answer(context, ages); break;
             case ReplicaForgetRequest forget: OnForget(context, forget); break;
             case ReplicaRevertRequest revert: _writes.Revert(context, revert); break;
             case ReplicaExpireRequest expire: _writes.Space.Expire(context, expire); break;
@@ -97,12 +87,7 @@ public sealed class ReplicaActor : Actor
             case StoreReadResponse done when _queries.Asked(done): _queries.OnRead(context, done); break;
             case StoreReadResponse done: OnStoreReadDone(context, done); break;
             case StoreWriteResponse done: _writes.OnWritten(context, done); break;
-            case RegisterVoteRequest vote: _writes.Vote(context, vote); break;
-            case OrderVoteRequest or PreVoteRequest or TermEnded or OutboxDue: Acceptor.Receive(context, message); break;
-            case FloorsRaised: _proposer.Receive(context, message); break;
-            case VotingAllowed: _proposer.Receive(context, message); Acceptor.Receive(context, message); break;
-            case RegisterRequest or RegisterVoteResponse: _proposer.Receive(context, message); break;
-            case ProposalDue or RegisterDeadline or LockWaitDue or HoldsDue: _proposer.Receive(context, message); break;
+            case RegisterSnapshotRequest read: context.Send(read.ReplyTo, new RegisterResponse(RegisterSnapshots.Read(context, read))); break;
             case StoreReserveDotsResponse reserved: _writes.Puts.OnDotsReserved(context, reserved); break;
             case FactReadResponse done: _dots.OnRead(context, done); break;
             case FactWriteResponse done: _dots.OnWritten(context, done); break;
@@ -129,7 +114,6 @@ public sealed class ReplicaActor : Actor
         _clearing.Adopt(ring);
         _writes.Adopt(ring);
         _writes.Pages.Adopt(context, ring);
-        _proposer.Adopt(ring);
         _fence.Adopt(context, ring);
     }
 
@@ -165,7 +149,7 @@ public sealed class ReplicaActor : Actor
 
         ulong ticket = _writes.TakeTicket();
         _reads.Add(ticket, read);
-        Acceptor.OnLookup(read.Key);
+        _writes.Puts.OnLookup(read.Key);
         long bytesMax = _writes.Pages.IsOpen(read.Key) ? 0 : read.ObjectBytesMax;
         context.SendToStore(new StoreReadRequest(read.Key, ticket, context.Self) { ObjectBytesMax = bytesMax });
     }
@@ -174,7 +158,7 @@ public sealed class ReplicaActor : Actor
     {
         if (context.Store.VersionOf(read.Key) is not ( > VersionHash.Damaged and var version) || _writes.Pages.IsDamaged(read.Key))
             return false;
-        Acceptor.OnLookup(read.Key);
+        _writes.Puts.OnLookup(read.Key);
         context.Send(read.ReplyTo, new ReplicaReadResponse(read.Ticket, ReplicaOutcome.Done, default)
         {
             Completeness = CompletenessFor(read),
@@ -234,7 +218,7 @@ public sealed class ReplicaActor : Actor
 
     private void Scan(IActorContext context, ReplicaScanRequest scan)
     {
-        Acceptor.OnLookup(key: null);
+        _writes.Puts.OnLookup(key: null);
         if (_fence.Refuses(context, scan))
             return;
 

@@ -24,13 +24,8 @@ internal sealed class ReplicaAges(UnreadWrites unread, ReplicaPages pages)
             _lostAt = context.Now;
     }
 
-    // Without the look at the proposals:
-    // 1. This owner lacks a register, and its proposal reads the floor just before the reaper raises it.
-    // 2. Another owner removes the tombstone, and so grants the low round.
-    // 3. A third owner has missed the removal, and its tombstone beats the new value.
-    public void Answer(IActorContext context, ReplicaAgesRequest request, Proposer proposer) => context.Send(
-        request.ReplyTo,
-        new ReplicaAgesResponse([.. request.Keys.Select(one => proposer.Has(one.Key) ? null : AgeOf(context, one.Key, one.Version))]));
+    public void Answer(IActorContext context, ReplicaAgesRequest request) =>
+        context.Send(request.ReplyTo, new ReplicaAgesResponse([.. request.Keys.Select(one => AgeOf(context, one.Key, one.Version))]));
 
     private TimeSpan? AgeOf(IActorContext context, StoreKey key, ulong version)
     {

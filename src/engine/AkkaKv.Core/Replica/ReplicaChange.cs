@@ -1,4 +1,4 @@
-using AkkaKv.Core.Holds;
+using AkkaKv.Core.Intents;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Pages;
 using AkkaKv.Core.Registers;
@@ -22,10 +22,8 @@ internal abstract record ReplicaChange
     /// <summary>When it first waited for a fold or a page.</summary>
     public TimeSpan? DeferredAt { get; set; }
 
-    /// <inheritdoc cref="OrderVoteRequest.UsesReserve"/>
-    public bool UsesReserve =>
-        this is OrderVote { Request.UsesReserve: true } or Merge { Request.UsesReserve: true } or Fetched { Cause.UsesReserve: true }
-            or Revert;
+    /// <summary>It may use the space that a nearly full store keeps for deletes and for the entries of logs.</summary>
+    public bool UsesReserve => this is Merge { Request.UsesReserve: true } or Fetched { Cause.UsesReserve: true } or Revert;
 
     /// <summary>A client's write.</summary>
     public sealed record Put(ReplicaPutRequest Request) : ReplicaChange
@@ -88,30 +86,6 @@ internal abstract record ReplicaChange
     public sealed record Heal : ReplicaChange
     {
         public static readonly Heal Instance = new();
-    }
-
-    /// <summary>A primary's request about an ordinary key.</summary>
-    /// <param name="IsPromising">It changes the record of the term, not yet that of its key.</param>
-    public sealed record OrderVote(OrderVoteRequest Request, bool IsPromising) : ReplicaChange
-    {
-        /// <summary>See <see cref="OrderVoteResponse.Object"/>.</summary>
-        public ReadOnlyMemory<byte> Reported { get; set; }
-
-        /// <summary>For a paged change: the store is not near a limit, so it will take the write.</summary>
-        public bool HasRoom { get; set; }
-
-        /// <summary>See <see cref="OrderVoteResponse.Version"/>.</summary>
-        public ulong Version { get; set; }
-
-        /// <summary>The acceptor's count of lookups when the request arrived.</summary>
-        public uint Lookups { get; init; }
-    }
-
-    /// <summary>A proposer's request about a register.</summary>
-    public sealed record Vote(RegisterVoteRequest Request) : ReplicaChange
-    {
-        /// <summary>The state that the response reports.</summary>
-        public RegisterState State { get; set; }
     }
 
     /// <summary>The merge of another node's paged value with the version that the replica had before the fetch.</summary>

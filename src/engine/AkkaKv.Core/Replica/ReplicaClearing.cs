@@ -140,8 +140,8 @@ internal sealed class ReplicaClearing(int keysMax)
             Remember(_meant, key);
     }
 
-    /// <summary>The store has answered one of the <see cref="StagedAccepts"/>.</summary>
-    public void NoteAccept(StoreKey key)
+    /// <summary>The store has answered one of the <see cref="UnreadChanges"/>.</summary>
+    public void NoteUnread(StoreKey key)
     {
         if (_clearedFor > 0)
             Remember(_late, key);

@@ -1,4 +1,4 @@
-using AkkaKv.Core.Holds;
+using AkkaKv.Core.Intents;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Pages;
 using AkkaKv.Core.Registers;
@@ -7,15 +7,14 @@ using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Replica;
 
-/// <summary>Seals, copies and keeps the large drafts of transactions at one replica. See ADR 113.</summary>
+/// <summary>Copies and keeps the large drafts of an earlier release's transactions at one replica. See ADR 113.</summary>
 /// <remarks>
 /// Invariant: the replica stores an intent that names a draft only once that is sealed here, and keeps the draft as long as the intent.
 /// So whatever makes an intent survive, a majority, a transfer or a backup, makes its draft survive too.
 /// </remarks>
 internal sealed class ReplicaDrafts(StagedRecords<SiblingSet, ReplicaChange> records)
 {
-    // A hold renews its growing draft all the time. A sealed one must last until a refused write is repeated.
-    private const int GrowingTicksMax = 2;
+    // A sealed draft must last until a refused write is repeated.
     private const int SealedTicksMax = 6;
 
     // Clients wait for other keys meanwhile, so a copy takes smaller steps than a repair.
@@ -35,13 +34,7 @@ internal sealed class ReplicaDrafts(StagedRecords<SiblingSet, ReplicaChange> rec
     {
         switch (message)
         {
-            case DraftBegun begun: Watch(context, begun.Draft); break;
-            case DraftCompleted completed: Seal(context, completed.Draft); break;
             case DraftWanted wanted: Obtain(context, wanted.Key, wanted.Digest, usesReserve: true); break;
-            case DraftCopyRequest copy:
-                ReplicaOutcome outcome = Obtain(context, copy.Key, copy.Digest, copy.UsesReserve, copy.ReplyTo.Node);
-                context.Send(copy.ReplyTo, new ReplicaMergeResponse(copy.Ticket, outcome));
-                break;
             case DraftsDue: OnDue(context); break;
             default: throw new InvariantException($"the drafts do not handle {message.GetType().Name}");
         }
@@ -91,18 +84,6 @@ internal sealed class ReplicaDrafts(StagedRecords<SiblingSet, ReplicaChange> rec
         draft.Take(saved);
         draft.Stage = DraftStage.Anchoring;
         context.Spawn(ActorRole.Pages, new AnchorWrite(draft));
-    }
-
-    // An earlier attempt may have sealed the same entries, and a digest has only one anchor.
-    private void Seal(IActorContext context, DraftTree grown)
-    {
-        if (grown.Stage != DraftStage.Growing)
-            return;
-        if (Find(grown.Key, grown.Entries.Digest) is null)
-            Anchor(context, Add(context, grown.Key, grown.Entries.Digest, grown.UsesReserve), grown.Entries);
-        Address self = context.Self;
-        Address[] owners = [self, .. JointOwners.Of(Ring!, (int)self.Number).Except(self.Node).Select(node => self with { Node = node })];
-        context.Spawn(ActorRole.Request, new DraftSpreadCoordinator(grown, owners));
     }
 
     private ReplicaOutcome Obtain(IActorContext context, StoreKey key, ulong digest, bool usesReserve, NodeId? source = null)
@@ -181,7 +162,6 @@ internal sealed class ReplicaDrafts(StagedRecords<SiblingSet, ReplicaChange> rec
 
     private bool IsUnusedAfterTick(IActorContext context, DraftTree draft) => draft.Stage switch
     {
-        DraftStage.Growing => ++draft.IdleTicks >= GrowingTicksMax,
         DraftStage.Sealed when NamedBy(draft.Key, records.WorkOf(draft.Key)?.Staged) == draft.Digest => false,
         DraftStage.Sealed => NamedByRecord(context, draft.Key) is { } named && named != draft.Digest && ++draft.IdleTicks >= SealedTicksMax,
         _ => draft.Stage == DraftStage.Failed,

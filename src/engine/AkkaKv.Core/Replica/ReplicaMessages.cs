@@ -181,7 +181,7 @@ public sealed record ReplicaMergeRequest(StoreKey Key, ReadOnlyMemory<byte> Obje
     /// <summary>The node that has the pages of a paged object; null for the sender.</summary>
     public NodeId? Source { get; init; }
 
-    /// <summary>Only within a node: a primary needs the object to serve its key, so a full store takes it.</summary>
+    /// <summary>Only within a node: a leader needs the object to serve its key, so a full store takes it.</summary>
     internal bool UsesReserve { get; init; }
 
     /// <summary>The replica does not catch up for this object.</summary>

@@ -38,17 +38,14 @@ public sealed record ReplicaOptions(int SiblingsMax = 100, int UnderWayMax = 16_
     /// <summary>How long the other owners may take to answer for a damaged record.</summary>
     public TimeSpan HealTimeout { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>The partition gets a primary before its first ordered write. For nodes whose clients mostly send such writes.</summary>
-    public bool ElectsEarly { get; init; }
+    /// <summary>The node has a port for Redis or memcached, so it is ready only when commands succeed.</summary>
+    public bool ServesCommands { get; init; }
 
     /// <summary>The settings of its Merkle tree.</summary>
     public TreeOptions Tree { get; init; } = new();
 
     /// <summary>The settings of large structured values.</summary>
     public PageOptions Pages { get; init; } = new();
-
-    /// <inheritdoc cref="RingFence.UsesLog"/>
-    internal bool UsesLog { get; init; }
 
     /// <summary>The first value of <see cref="RingFence.IsClosed"/>.</summary>
     internal bool BeginsClosed { get; init; }

@@ -1,6 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Api.Structures;
-using AkkaKv.Core.Holds;
+using AkkaKv.Core.Intents;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Pages;
 using AkkaKv.Core.Registers;
@@ -35,7 +35,7 @@ internal enum PurgeNeed
     /// <summary>The replica writes or folds the key.</summary>
     Patience,
 
-    /// <summary>Only the primary can remove the remains.</summary>
+    /// <summary>Only the leader can remove the remains.</summary>
     Cleanup,
 
     /// <summary>The intent of an earlier transaction has its commands.</summary>

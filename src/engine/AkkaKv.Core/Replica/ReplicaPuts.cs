@@ -12,9 +12,15 @@ internal sealed class ReplicaPuts(
     DotAllocator dots,
     StagedRecords<SiblingSet, ReplicaChange> records,
     ReplicaPages pages,
-    OrderAcceptor order,
     RingFence fence)
 {
+    // Counts the reads and scans that may have missed a staged write.
+    private uint _lookups;
+
+    /// <summary>An owner that has lost its copies may be looking for them.</summary>
+    /// <param name="key">Null for any key.</param>
+    public void OnLookup(StoreKey? key) => _lookups += key is null || records.IsChanging(key) ? 1u : 0;
+
     /// <summary>Takes a client's write, which waits while there are no dots.</summary>
     public void Take(IActorContext context, ReplicaPutRequest put)
     {
@@ -96,7 +102,7 @@ internal sealed class ReplicaPuts(
         };
         if (early is not null && work.WritesUnderWay == 0 && context.Store.HasRoomFor(encoded.Length))
         {
-            change.LeftAtLookups = order.Lookups;
+            change.LeftAtLookups = _lookups;
             context.Send(put.ReplyTo, new ReplicaPutStaged(put.Ticket, encoded, VersionHash.Of(staged)));
         }
 
@@ -108,7 +114,7 @@ internal sealed class ReplicaPuts(
         if (put.Response is { } response && outcome == ReplicaOutcome.Done)
         {
             bound.Leave();
-            bool wasMissed = put.LeftAtLookups is { } lookups && lookups != order.Lookups;
+            bool wasMissed = put.LeftAtLookups is { } lookups && lookups != _lookups;
             context.Send(put.Request.ReplyTo, wasMissed ? response with { WasMissed = true } : response);
         }
         else if (put.LeftAtLookups is not null)

@@ -1,5 +1,5 @@
 using AkkaKv.Api;
-using AkkaKv.Core.Holds;
+using AkkaKv.Core.Intents;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Pages;
 using AkkaKv.Core.Registers;
@@ -131,7 +131,7 @@ internal sealed class ReplicaSpace(StagedRecords<SiblingSet, ReplicaChange> reco
 
     private RecordLife Sweep(IActorContext context, StoreKey key, RecordLife retry)
     {
-        context.Send(new Address(context.Self.Node, fence.UsesLog ? ActorRole.Origin : ActorRole.Transactions, 0), new IntentDue(key));
+        context.Send(new Address(context.Self.Node, ActorRole.Origin, 0), new IntentDue(key));
         return retry;
     }
 }

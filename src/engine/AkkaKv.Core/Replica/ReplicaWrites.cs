@@ -18,27 +18,19 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
     private readonly ReplicaClearing _clearing;
     private readonly StagedRecords<SiblingSet, ReplicaChange> _records;
     private readonly DamagedRecords _damaged;
-    private readonly ReplicaVotes _votes;
     private readonly RingFence _fence;
     private readonly ReplicaPurge _purge;
 
     public ReplicaWrites(
-        ReplicaOptions options,
-        RequestBound bound,
-        PartitionTree tree,
-        DotAllocator dots,
-        ReplicaClearing clearing,
-        ReplicaVotes votes,
-        RingFence fence,
-        int partitions)
+        ReplicaOptions options, RequestBound bound, PartitionTree tree, DotAllocator dots, ReplicaClearing clearing, RingFence fence)
     {
         _bound = bound;
         _tree = tree;
         _clearing = clearing;
-        (_votes, _fence) = (votes, fence);
+        _fence = fence;
         _records = new StagedRecords<SiblingSet, ReplicaChange>(this, StoreSpace.Objects);
         Pages = new ReplicaPages(options.Pages, _records);
-        (Space, IntentWaits) = (new ReplicaSpace(_records, fence), new IntentWaits(_records, fence));
+        (Space, IntentWaits) = (new ReplicaSpace(_records, fence), new IntentWaits(_records));
         _purge = new ReplicaPurge(_records, Pages, fence);
         Uploads = new ReplicaUploads(options, bound, _records, Pages);
         _damaged = new DamagedRecords(options, dots)
@@ -47,8 +39,7 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
         };
         var unread = new UnreadWrites(_records, _damaged, tree, clearing);
         Ages = new ReplicaAges(unread, Pages);
-        Order = new OrderAcceptor(_records, unread, Pages, fence, bound, partitions);
-        Puts = new ReplicaPuts(options, bound, dots, _records, Pages, Order, fence);
+        Puts = new ReplicaPuts(options, bound, dots, _records, Pages, fence);
         Merges = new ReplicaMerges(bound, _records, unread, Pages, clearing, Space);
         Logged = new LoggedWrites(_records, unread, Pages);
     }
@@ -59,8 +50,6 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
 
     public LoggedWrites Logged { get; }
 
-    public OrderAcceptor Order { get; }
-
     public ReplicaAges Ages { get; }
 
     public ReplicaPages Pages { get; }
@@ -70,8 +59,6 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
     public IntentWaits IntentWaits { get; }
 
     public ReplicaUploads Uploads { get; }
-
-    public Completeness Completeness { get => Order.Completeness; set => Order.Completeness = value; }
 
     public ulong TakeTicket() => _records.TakeTicket();
 
@@ -89,12 +76,6 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
 
     public void Purge(IActorContext context, ReplicaPurgeRequest purge) =>
         _records.Change(context, purge.Key, new ReplicaChange.Purge(purge));
-
-    public void Vote(IActorContext context, RegisterVoteRequest vote)
-    {
-        if (_votes.Admits(context, vote))
-            _records.Change(context, vote.Key, new ReplicaChange.Vote(vote));
-    }
 
     public void Adopt(RingSnapshot ring) => _damaged.Adopt(ring);
 
@@ -150,16 +131,12 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
     {
         if (_damaged.Add(context, work.Key))
             _tree.Forget();
-        if (work.Key.IsStrong)
-            _votes.OnRecordLost();
-        Order.OnRecordLost(context, work.Key);
         return _damaged.TryBegin(context, work);
     }
 
     // The tree may have counted the key as damaged while the fault of the disk lasted.
     void IRecordRules<SiblingSet, ReplicaChange>.OnLoaded(IActorContext context, StagedWork<SiblingSet, ReplicaChange> work)
     {
-        Order.OnDurable(work.Key, work.Durable!);
         if (_damaged.Remove(context, work.Key))
             _tree.Forget();
     }
@@ -178,8 +155,6 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
             case ReplicaChange.Merge merge: Merges.Apply(context, work, merge); break;
             case ReplicaChange.Forget forget: Apply(context, work, forget); break;
             case ReplicaChange.Revert revert: Apply(context, work, revert); break;
-            case ReplicaChange.Vote vote: Apply(context, work, vote); break;
-            case ReplicaChange.OrderVote vote: Order.Apply(context, work, vote); break;
             case ReplicaChange.Expire expire: Space.Apply(context, work, expire); break;
             case ReplicaChange.Purge purge: _purge.Apply(context, work, purge); break;
             case ReplicaChange.Fetched fetched: Pages.Incoming.Apply(context, work, fetched); break;
@@ -207,7 +182,6 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
             ulong before = write.Work.DurableVersion ?? (write.Work.Durable is { } read ? VersionHash.Of(read) : VersionHash.Damaged);
             _tree.Changed(write.Work.Key, before, write.Version);
             _damaged.Remove(context, write.Work.Key);
-            Order.OnDurable(write.Work.Key, write.Record);
             Pages.Records.OnDurable(context, write);
             Ages.OnDurable(context, write);
             if (write.Work.Key.IsStrong)
@@ -225,8 +199,6 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
             case ReplicaChange.Merge merge: Merges.Finish(context, merge, outcome); break;
             case ReplicaChange.Forget forget: Finish(context, forget, outcome == ReplicaOutcome.Done); break;
             case ReplicaChange.Revert { Request: var ask }: context.Send(ask.ReplyTo, new ReplicaMergeResponse(ask.Ticket, outcome)); break;
-            case ReplicaChange.Vote vote: _votes.Finish(context, vote, outcome); break;
-            case ReplicaChange.OrderVote vote: Order.Finish(context, vote, outcome); break;
             case ReplicaChange.Expire expire: ReplicaSpace.Finish(context, expire, outcome == ReplicaOutcome.Done); break;
             case ReplicaChange.Purge purge: ReplicaPurge.Finish(context, purge, outcome); break;
             case ReplicaChange.Fetched fetched: Pages.CatchUps.End(context, fetched.Key, outcome); break;
@@ -236,12 +208,6 @@ internal sealed class ReplicaWrites : IRecordRules<SiblingSet, ReplicaChange>
     }
 
     void IRecordRules<SiblingSet, ReplicaChange>.OnForgotten(StoreKey key) => Pages.Records.OnForgotten(key);
-
-    private void Apply(IActorContext context, StagedWork<SiblingSet, ReplicaChange> work, ReplicaChange.Vote vote)
-    {
-        if (_votes.Apply(context, work, vote, Pages) is { } voted)
-            _records.Write(context, work, voted, SiblingSetCodec.Encode(voted), vote);
-    }
 
     // A plain write may have been acknowledged with this copy alone. The other owners have each acknowledged ordered one.
     private void Apply(IActorContext context, StagedWork<SiblingSet, ReplicaChange> work, ReplicaChange.Revert change)

@@ -16,9 +16,6 @@ internal sealed class RingFence(ReplicaOptions options)
     /// <summary>A request for a retired key was planned by an older ring too, whatever its epoch is.</summary>
     public BucketCatalog Buckets { get; private set; } = BucketCatalog.Empty;
 
-    /// <summary>The node orders writes only by replicated logs.</summary>
-    public bool UsesLog => options.UsesLog;
-
     /// <summary>
     /// The directory is of an earlier release, and may have writes that the logs lack. So only nodes with the same ring may read it:
     /// the logs may have begun in a newer one.
@@ -27,7 +24,7 @@ internal sealed class RingFence(ReplicaOptions options)
 
     public void Adopt(IActorContext context, RingSnapshot ring)
     {
-        (_hasRing, IsClosed) = (true, UsesLog && ring.Topology.LacksLogs);
+        (_hasRing, IsClosed) = (true, ring.Topology.LacksLogs);
         _epoch = Math.Max(_epoch, ring.Epoch);
         Buckets = ring.Buckets;
         var confirmed = new RingConfirmed(ring.IsFounded ? Math.Max(_epoch, Buckets.Epoch) : ring.Revision, context.Self);

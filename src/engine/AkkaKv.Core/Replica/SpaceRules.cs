@@ -1,4 +1,4 @@
-using AkkaKv.Core.Holds;
+using AkkaKv.Core.Intents;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Versions;

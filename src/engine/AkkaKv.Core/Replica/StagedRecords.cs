@@ -67,7 +67,7 @@ internal sealed class StagedRecords<TRecord, TChange>(IRecordRules<TRecord, TCha
     private ulong _nextTicket;
 
     /// <summary>Writes of the same records that need no work here; null for none.</summary>
-    public StagedAccepts? Accepts { get; set; }
+    public UnreadChanges? Unread { get; set; }
 
     /// <summary>Says why a record cannot be written yet; null when all can.</summary>
     public Func<IActorContext, StagedWork<TRecord, TChange>, TRecord, ReplicaOutcome?>? RefusalOf { get; set; }
@@ -95,12 +95,12 @@ internal sealed class StagedRecords<TRecord, TChange>(IRecordRules<TRecord, TCha
         _loads.Add(ticket, work);
         if (!stored.IsEmpty)
             OnRead(context, new StoreReadResponse(ticket, StoreOutcome.Done, stored));
-        else if (new StoreReadRequest(key, ticket, context.Self, space) is var read && Accepts?.TryPostpone(read) is not true)
+        else if (new StoreReadRequest(key, ticket, context.Self, space) is var read && Unread?.TryPostpone(read) is not true)
             context.SendToStore(read);
     }
 
     /// <summary>False when the store has all changes of the key.</summary>
-    public bool IsChanging(StoreKey key) => WorkOf(key) is not null || Accepts?.Has(key) is true;
+    public bool IsChanging(StoreKey key) => WorkOf(key) is not null || Unread?.Has(key) is true;
 
     /// <summary>The work under way for a key; null when the store has all its changes.</summary>
     public StagedWork<TRecord, TChange>? WorkOf(StoreKey key) =>
@@ -137,11 +137,9 @@ internal sealed class StagedRecords<TRecord, TChange>(IRecordRules<TRecord, TCha
 
         work!.Staged = stored;
         work.Durable = stored;
-        work.Loaded = (stored, done.Object);
         rules.OnLoaded(context, work);
         while (work.Waiting.TryDequeue(out TChange? change))
             Apply(context, work, change);
-        work.Loaded = default;
         Forget(work);
     }
 
@@ -301,9 +299,6 @@ internal sealed class StagedWork<TRecord, TChange>(StoreKey key)
 
     /// <summary>The record that a read of the store returns; null while it is unknown or damaged.</summary>
     public TRecord? Durable { get; set => (field, DurableVersion) = (value, null); }
-
-    /// <summary>The record that has just been read, and its bytes, while the changes that waited for it are applied.</summary>
-    public (TRecord? Record, ReadOnlyMemory<byte> Bytes) Loaded { get; set; }
 
     /// <summary>The version of a stored record that was not read, so that <see cref="Durable"/> may be empty; else null.</summary>
     public ulong? DurableVersion { get; set; }

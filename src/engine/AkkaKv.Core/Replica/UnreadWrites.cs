@@ -14,28 +14,27 @@ internal sealed class UnreadWrites(
     public bool Holds(IActorContext context, StoreKey key, ulong version) => IsAtRest(key) && context.Store.VersionOf(key) == version;
 
     /// <param name="includes">The version of an object without pages that the new one includes.</param>
-    /// <param name="decoded">The set of the bytes, if the caller has it.</param>
-    public bool TryWrite(
-        IActorContext context, StoreKey key, ulong includes, ReadOnlyMemory<byte> bytes, ReplicaChange change, SiblingSet? decoded = null)
+    public bool TryWrite(IActorContext context, StoreKey key, ulong includes, ReadOnlyMemory<byte> bytes, ReplicaChange change)
     {
         // Near a limit, the store must know what a write frees.
         if (!Holds(context, key, includes) || !context.Store.HasRoomFor(bytes.Length)
-            || (decoded is null && !SiblingSetCodec.TryDecode(bytes, out decoded)) || decoded.Seen.IsEmpty
+            || !SiblingSetCodec.TryDecode(bytes, out SiblingSet decoded) || decoded.Seen.IsEmpty
             || ReplicaDrafts.NamedBy(key, decoded) != 0)
             return false;
         records.Write(context, records.BeginUnread(key, includes, SiblingSet.Empty), decoded, bytes, change);
         return true;
     }
 
-    /// <summary>The store has answered one of the <see cref="StagedAccepts"/>.</summary>
-    public void OnWritten(IActorContext context, in StagedAccept staged, StoreOutcome outcome)
+    /// <summary>The store has answered one of the <see cref="UnreadChanges"/>.</summary>
+    /// <param name="version">Of its object.</param>
+    public void OnWritten(IActorContext context, LoggedChange change, ulong version, StoreOutcome outcome)
     {
         // The tree may have counted the replaced record as damaged meanwhile.
-        StoreKey key = staged.Key;
+        StoreKey key = change.Key;
         if (outcome == StoreOutcome.Failed || (outcome == StoreOutcome.Done && damaged.Remove(context, key)))
             tree.Forget();
         else if (outcome == StoreOutcome.Done)
-            tree.Changed(key, staged.Includes, staged.Version);
-        clearing.NoteAccept(key);
+            tree.Changed(key, change.Includes, version);
+        clearing.NoteUnread(key);
     }
 }

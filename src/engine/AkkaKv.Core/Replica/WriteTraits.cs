@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using AkkaKv.Core.Holds;
+using AkkaKv.Core.Intents;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Versions;
@@ -14,16 +14,9 @@ internal readonly record struct WriteTraits(
     public static WriteTraits Of(IActorContext context, StagedWrite<SiblingSet, ReplicaChange> write)
     {
         (StoreKey key, SiblingSet before) = (write.Work.Key, write.Work.Durable ?? SiblingSet.Empty);
-        NodeId self = context.Self.Node;
         bool frees = write.Changes[0].UsesReserve
             || !SpaceRules.NeedsSpace(key, before, write.Record, examinesEntries: write.Record.HasPaths && !context.Store.HasRoomFor(0));
-        bool isCopy = write.Changes[0] switch
-        {
-            ReplicaChange.Put => false,
-            ReplicaChange.Vote vote => vote.Request.ReplyTo.Node != self,
-            ReplicaChange.OrderVote vote => vote.Request.ReplyTo.Node != self,
-            _ => true,
-        };
+        bool isCopy = write.Changes[0] is not ReplicaChange.Put;
         RecordLife life = (write.Changes[0] as ReplicaChange.Expire)?.Life ?? LifeOf(key, write.Record);
         SyncNeed sync = write.Changes[0] is ReplicaChange.Merge { Logged: not null } ? SyncNeed.Later : SyncNeed.Default;
         return new WriteTraits(frees, isCopy, life with { State = IndexStates.Of(key, write.Record) }, sync);

@@ -34,6 +34,6 @@ public static class FormatLevels
     /// <summary>The highest level that it reads.</summary>
     public const FormatLevel Newest = FormatLevel.Sixth;
 
-    /// <summary>The highest level that the previous release reads, and the only one at which both may run together.</summary>
+    /// <summary>The highest level that the previous release reads.</summary>
     public const FormatLevel Previous = FormatLevel.OneProtocol;
 }

@@ -3,8 +3,8 @@ using AkkaKv.Core.Kernel;
 
 namespace AkkaKv.Core.Ring;
 
-/// <summary>The order in which the owners of a partition try to be its primary.</summary>
-/// <remarks>It depends only on the set of owners. So partitions with the same owners share a primary, and with it their messages.</remarks>
+/// <summary>The order in which the owners of a partition try to be its leader.</summary>
+/// <remarks>It depends only on the set of owners. So partitions with the same owners share a leader, and with it their messages.</remarks>
 public static class PrimaryOrder
 {
     /// <summary>The owners of an earlier datacenter come first.</summary>

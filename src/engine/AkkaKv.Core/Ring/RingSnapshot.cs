@@ -96,7 +96,7 @@ public sealed class RingSnapshot
     /// <summary>Added to each wait after which a silent owner counts as late. It suits a round trip between continents.</summary>
     internal TimeSpan FarPatience => HasFarLinks ? TimeSpan.FromMilliseconds(300) : TimeSpan.Zero;
 
-    /// <summary>The ranks of each datacenter's owners in this half, in the order in which primaries prefer them.</summary>
+    /// <summary>The ranks of each datacenter's owners in this half, in the order in which leaders prefer them.</summary>
     internal IReadOnlyList<(string? Datacenter, int First, int Count)> DatacenterRanks => _placement.Ranks;
 
     /// <summary>Computes the ring.</summary>

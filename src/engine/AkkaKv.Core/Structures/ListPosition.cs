@@ -86,7 +86,7 @@ internal static class ListPosition
             position.Byte(side);
         position.UInt64(dot.Writer);
 
-        // Positions of one length are quicker to search, so a primary gives 0 a byte too.
+        // Positions of one length are quicker to search, so a leader gives 0 a byte too.
         ulong padding = dot.Writer == OrderBallot.Writer ? 1UL : 0;
         foreach (ulong number in (ReadOnlySpan<ulong>)[dot.Counter, sequence])
         {

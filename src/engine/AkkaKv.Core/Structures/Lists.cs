@@ -25,7 +25,7 @@ internal static class Lists
         ReadOnlyMemory<byte> left = elements?[index - 1].Key ?? default, right = elements?[index].Key ?? default;
         DotView empty = list.Slice(0, 0); // A new position has no entries to search for.
 
-        // A primary fills the front from the right, where its positions need no further level.
+        // A leader fills the front from the right, where its positions need no further level.
         bool isBackward = left.IsEmpty && !right.IsEmpty && draft.Dot.Writer == OrderBallot.Writer;
         foreach (T value in isBackward ? values.Reverse() : values)
         {

@@ -57,9 +57,6 @@ public sealed record ClusterConfiguration(long Epoch, ulong ClusterId, int Parti
     /// <summary>The formats that the members must read, and those that they write.</summary>
     public ClusterFormats Formats { get; init; } = ClusterFormats.Baseline;
 
-    /// <summary>Before the founding the level is unknown: this node may have lost its disk during an upgrade.</summary>
-    public bool AdmitsPreviousRelease => ClusterId == 0 || Formats.AdmitsPreviousRelease;
-
     /// <summary>The bounds on the numbers of an earlier cluster, which this one continues.</summary>
     public NumberFloors Floors { get; init; } = NumberFloors.None;
 

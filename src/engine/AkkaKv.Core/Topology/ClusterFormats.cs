@@ -13,7 +13,4 @@ public sealed record ClusterFormats(FormatLevel Required, FormatLevel Active, lo
     public static ClusterFormats Baseline { get; } = new(FormatLevel.Baseline, FormatLevel.Baseline, 0, 0);
 
     public bool IsRising => Active < Required;
-
-    /// <summary>The previous release would obey a lower level, unlike this one, and it cannot read a higher one.</summary>
-    public bool AdmitsPreviousRelease => Active == FormatLevels.Previous && !IsRising;
 }

@@ -9,7 +9,7 @@ public sealed record RaiseFloorsRequest(NumberFloors Floors, Address ReplyTo) : 
 /// <summary>The decision that raises <see cref="ClusterConfiguration.Floors"/>; pure. See ADR 89.</summary>
 internal static class FloorRules
 {
-    /// <summary>Begins a ring with the same owners, so that replicas refuse proposers and primaries that lack the floors.</summary>
+    /// <summary>Begins a ring with the same owners, so that replicas refuse proposers and leaders that lack the floors.</summary>
     public static ConfigurationStep Raise(ClusterConfiguration before, NumberFloors floors)
     {
         if (!FormatRules.IsQuiet(before))

@@ -38,11 +38,7 @@ public sealed record TopologyCatchUp(NodeId From) : Message;
 /// <summary>The nodes that the host must be connected to from now on. Sent to <see cref="ActorRole.Network"/>.</summary>
 /// <param name="ClusterId">0 while it is unknown.</param>
 /// <param name="Others">All members except this node.</param>
-public sealed record PeersWanted(ulong ClusterId, IReadOnlyList<RingMember> Others) : Message
-{
-    /// <summary>False makes the host refuse the peers that run the previous release.</summary>
-    public bool AdmitsPreviousRelease { get; init; } = true;
-}
+public sealed record PeersWanted(ulong ClusterId, IReadOnlyList<RingMember> Others) : Message;
 
 /// <summary>Subscribes a long-lived actor to <see cref="PeersWanted"/>; the current peers are sent at once.</summary>
 internal sealed record PeersSubscribe(Address Subscriber) : Message;

@@ -101,10 +101,9 @@ internal sealed class TopologyNeighbours(ClusterConfiguration first, TimeSpan fa
             return;
         IEnumerable<RingMember> connected = Everyone.Concat(_farewells).Concat(Joiners(configuration));
         RingMember[] others = [.. connected.Where(member => member.Node != self).OrderBy(member => member.Node)];
-        if (_pushed is not { } pushed || pushed.ClusterId != configuration.ClusterId || !pushed.Others.SequenceEqual(others)
-            || pushed.AdmitsPreviousRelease != configuration.AdmitsPreviousRelease)
+        if (_pushed is not { } pushed || pushed.ClusterId != configuration.ClusterId || !pushed.Others.SequenceEqual(others))
         {
-            _pushed = new PeersWanted(configuration.ClusterId, others) { AdmitsPreviousRelease = configuration.AdmitsPreviousRelease };
+            _pushed = new PeersWanted(configuration.ClusterId, others);
             context.Send(new Address(self, ActorRole.Network, 0), _pushed);
             foreach (Address subscriber in _subscribers)
                 context.Send(subscriber, _pushed);

@@ -84,10 +84,7 @@ public sealed record TopologyOptions
     /// <summary>The worker number that this node needs; null when it issues no Snowflake ids.</summary>
     public WorkerSettings? Workers { get; init; }
 
-    /// <summary>
-    /// The highest format level to which this node lets the cluster rise. Default: the newest. A lower one keeps a rollback possible,
-    /// and has no effect on a level that is required already.
-    /// </summary>
+    /// <summary>The highest format level to which this node lets the cluster rise. Default: the newest.</summary>
     public FormatLevel FormatsMax { get; init; } = FormatLevels.Newest;
 
     /// <summary>The secret that this node proposes to a cluster without one; null to propose none.</summary>

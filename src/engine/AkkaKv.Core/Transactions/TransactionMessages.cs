@@ -10,10 +10,7 @@ namespace AkkaKv.Core.Transactions;
 /// <param name="BeganTicks">The wall clock at the first attempt, so that a transaction that has lost goes first.</param>
 public sealed record TransactionAttempt(ulong Number, long BeganTicks, RequestOptions Options)
 {
-    /// <summary>It only reads, and holds no key. It fails if one changes before its end.</summary>
-    public bool IsOptimistic { get; init; }
-
-    /// <summary>It reads a majority for each key at once. Otherwise only its commit finds out that a primary's copy was old.</summary>
+    /// <summary>An earlier attempt has failed.</summary>
     public bool IsRepeated { get; init; }
 
     /// <summary>Bounds the replies of one request.</summary>
@@ -22,42 +19,26 @@ public sealed record TransactionAttempt(ulong Number, long BeganTicks, RequestOp
     /// <summary>The keys that it will probably use. Its first round takes all of them.</summary>
     public IReadOnlyList<EntryKey> Keys { get; init; } = [];
 
-    public TransactionStyle Style { get; init; }
+    /// <inheritdoc cref="AttemptOptions.IsInteractive"/>
+    public bool IsInteractive { get; init; }
 
     /// <summary>It may share its commit, so a refusal may be due to another transaction. All such attempts have the same quorums.</summary>
     public bool MayShare { get; init; }
 
-    /// <summary>Its client makes a <see cref="DraftCall"/> for the keys of this event loop, so it needs no copies of them.</summary>
+    /// <summary>Its client makes a <see cref="DraftCall"/> for the keys that this event loop leads.</summary>
     public bool CallsDrafts { get; init; }
 
-    /// <summary>Its keys are registers, and its commands are <see cref="RegisterSteps"/>, whose versions only the commit knows.</summary>
-    /// <remarks>The result of its commit ends with the first version of each key, in eight bytes.</remarks>
-    public bool ReportsVersions { get; init; }
-
-    /// <summary>Null when it must run on this node.</summary>
-    public TransactionProgram? Program { get; init; }
+    /// <summary>The whole transaction, in a form that the host of another node can run; empty when it must run here.</summary>
+    public ReadOnlyMemory<byte> Program { get; init; }
 
     /// <summary>The request of the node for which it runs; null for a client of this one.</summary>
     public ProgramRequest? Origin { get; init; }
 }
 
-/// <summary>How a client sends its commands. It decides whether copies of the values pay.</summary>
-public enum TransactionStyle
-{
-    /// <summary>In one round, or in a few.</summary>
-    Listed,
-
-    /// <summary>It chooses each command from the replies so far.</summary>
-    Interactive,
-
-    /// <summary>It needs no reply.</summary>
-    Blind,
-}
-
 /// <param name="Command">Null only takes the key.</param>
 public readonly record struct TransactionStep(EntryKey Key, CommandOperation? Command)
 {
-    /// <summary>The place of its transaction in its group.</summary>
+    /// <summary>See <see cref="Workspace.Part"/>.</summary>
     internal int Part { get; init; }
 }
 
@@ -79,7 +60,7 @@ public enum TransactionAction
     /// <summary>Has no steps. Waits until one of the blocked ones would have a reply that is not null, and holds its key.</summary>
     Await,
 
-    /// <summary>Has no steps. Waits for its turn in a group, or for the result of its program at another node.</summary>
+    /// <summary>Has no steps. Takes its declared keys, or waits for the result of its program at another node.</summary>
     Begin,
 }
 
@@ -96,11 +77,11 @@ public sealed record TransactionRequest(
     /// <summary>For a block: how long its client has been blocked before.</summary>
     public TimeSpan Waited { get; init; }
 
-    /// <summary>The keys that its client has used since the last request, also on copies and drafts; null for none.</summary>
+    /// <summary>The keys that its client has used since the last request, also in its deferred writes and direct calls; null for none.</summary>
     public IReadOnlyList<EntryKey>? Used { get; init; }
 }
 
-/// <summary>Runs steps on keys whose primaries are on the coordinator's event loop. The host calls the handler directly.</summary>
+/// <summary>Runs steps on keys whose leader is on the coordinator's event loop. The host calls the handler directly.</summary>
 /// <param name="Number">That of an attempt that has its turn, and no open request.</param>
 /// <param name="DropsReplies">As for deferred writes, an error among them fails the attempt later.</param>
 /// <param name="Ran">Is called within the handler, unless no step has run. After an error the attempt cannot commit.</param>
@@ -125,13 +106,12 @@ public sealed record TransactionResponse(KvError? Error) : Message
     /// <summary>One for each step.</summary>
     public IReadOnlyList<ReadOnlyMemory<byte>> Replies { get; init; } = [];
 
-    /// <summary>The first member of a group gets those of all.</summary>
     public IReadOnlyList<KeyChange> Changes { get; init; } = [];
 
     /// <summary>The client may use it until its next request.</summary>
     public Workspace? Workspace { get; init; }
 
-    /// <summary>Ends the attempt: another node has run its program, or its commit reports versions.</summary>
+    /// <summary>Ends the attempt: another node has run its program.</summary>
     public ReadOnlyMemory<byte>? Result { get; init; }
 
     /// <summary>After a wait: the position of the step that has a reply.</summary>

@@ -1,7 +1,7 @@
 using AkkaKv.Api;
 using AkkaKv.Commands.Values;
 using AkkaKv.Core.Coordination;
-using AkkaKv.Core.Holds;
+using AkkaKv.Core.Intents;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Registers;
@@ -43,13 +43,13 @@ internal sealed class IntentReplay(StoreKey key, Intent intent, BucketCatalog bu
 
     public RegisterContent On(RegisterContent content, RegisterState state)
     {
-        var origin = new RegisterRequest(key, new StrongRequest(key.Bucket, []), intent.NowMillis, IsClockAhead: false, 0, default)
+        var origin = new RegisterRequest(key, new StrongRequest(key.Bucket, []), intent.NowMillis, IsClockAhead: false)
         {
             DefaultExpiryMillis = DefaultExpiryMillis,
         };
         var value = new RegisterValue(content, origin, (long)state.Accepted + 1, BytesMax) { Key = key, NowMillis = intent.NowMillis };
-        HeldValue cleared = value.WithIntent(_context, default);
-        return ((RegisterValue)(Draft is null ? cleared.Replay(_context, intent) : cleared.Adopt(Draft, intent))).Content;
+        RegisterValue cleared = value.WithoutIntent();
+        return (Draft is null ? cleared.Replay(_context, intent) : cleared.Adopt(Draft, intent)).Content;
     }
 
     private SiblingSet Run(SiblingSet set, CommandOperation command)

@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using AkkaKv.Core.Holds;
+using AkkaKv.Core.Intents;
 using AkkaKv.Core.Kernel;
 
 namespace AkkaKv.Core.Upgrades;

@@ -43,7 +43,7 @@ internal static class CounterRuns
     public static ReadOnlyMemory<byte> IdOf(DotView ids, ReadOnlyMemory<byte> path) =>
         path[EntryPath.NameAt(path.Span, ids.Path.Length).Start..];
 
-    // A reset of another term may have seen increments that were undone, so a concurrent ordered increment outranks it. A primary that
+    // A reset of another term may have seen increments that were undone, so a concurrent ordered increment outranks it. A leader that
     // knows of the reset begins a new run.
     public static bool IsOfTerm(VersionedValue total, ulong counter) =>
         !total.IsOrdered || OrderBallot.TermOf(total.Dot.Counter) == OrderBallot.TermOf(counter);

@@ -47,15 +47,6 @@ internal static class EntryIndex
         return index.Apply([.. oldKeys], [.. newKeys]);
     }
 
-    /// <summary>As <see cref="Of"/>, but the sorted new keys are left to the caller.</summary>
-    public static (EntryTree Index, List<VersionedValue> Added) ChangeOf(EntryTree after, EntryTree before)
-    {
-        if (!after.Summary.Has(Indexed))
-            return (EntryTree.Empty, []);
-        (EntryTree index, List<VersionedValue> oldKeys, List<VersionedValue> newKeys) = KeysBetween(after, before);
-        return (index.Apply([.. oldKeys], []), newKeys);
-    }
-
     private static (EntryTree Index, List<VersionedValue> Old, List<VersionedValue> New) KeysBetween(EntryTree after, EntryTree before)
     {
         var diff = TreeDiff.Of(before, after);

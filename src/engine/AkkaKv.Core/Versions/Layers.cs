@@ -6,7 +6,7 @@ namespace AkkaKv.Core.Versions;
 /// <summary>Lets ordered and unordered writes share a key. See ADR 84.</summary>
 /// <remarks>
 /// The values of ordered writes are one layer of a set, and a merge takes all of that layer from the side with the later ballot. So the
-/// write of a deposed primary disappears with all its effects. The other values merge by their dots.
+/// write of a deposed leader disappears with all its effects. The other values merge by their dots.
 /// Invariants: an ordered write only masks unordered values, until it is committed. An unordered write never changes the ballot; it records
 /// which ordered values it has removed, so that a later ordered layer does not bring them back.
 /// </remarks>
@@ -76,7 +76,7 @@ public static class Layers
                 mask.Add(stored.In(run).Where(entry => entry.IsOrdered && !replaced.Takes(entry)));
         }
 
-        // The write has not seen a masked value, which returns if the mask's primary was deposed.
+        // The write has not seen a masked value, which returns if the mask's leader was deposed.
         VersionedValue[] plain = Joined(changed, Array.FindAll(missing, value => !replaces.Covers(value.Dot) && ofPrimary.Cover(value)));
         removed.AddRange(stored.Select(hidden, new DotFilter(replaces.Without(OrderBallot.Writer), IsCovered: true)));
         EntryTree entries = stored.Splice(RankRange.Union(removed), mask.AddedTo(changed.StoredEntries.ToArray(diff.Added), write));
@@ -131,17 +131,6 @@ public static class Layers
             : content;
 
         ValueContent Before(long at) => at > 0 && at <= content.WrittenAtMillis ? content with { WrittenAtMillis = at - 1 } : content;
-    }
-
-    /// <summary>True when an unordered write of the other set has removed a value with a later ballot than this.</summary>
-    public static bool HasRemovedAfter(ulong ballot, SiblingSet written, SiblingSet other)
-    {
-        (var masks, DotFilter replaced, EntryTree entries) =
-            (Masks.In(other.StoredEntries, DotFilter.Unordered), ReplacedBy(other.Seen), written.Entries);
-        var later = new DotFilter(written.Seen.Without(OrderBallot.Writer).With(new Dot(OrderBallot.Writer, ballot)), IsCovered: false);
-        return Array.Exists([.. written.Plain], value => later.Takes(value) && (replaced.Vector.Covers(value.Dot) || masks.Cover(value)))
-            || entries.Select([entries.All], later).Exists(run => entries.Any(run, replaced))
-            || masks.CoveredIn(entries).Exists(run => entries.Any(run, later));
     }
 
     /// <summary>The values that readers and writes see. The masks of unordered writes hide nothing: their values are gone.</summary>

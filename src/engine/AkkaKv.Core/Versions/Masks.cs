@@ -42,7 +42,7 @@ internal sealed class Masks
     /// <summary>The masks of one layer of a tree.</summary>
     public static Masks In(EntryTree tree, DotFilter layer) => new(tree.ToArray(tree.Select([RangeIn(tree)], layer)));
 
-    // The removed entry may be that of a deposed primary. The earlier one that it had replaced must not return then.
+    // The removed entry may be that of a deposed leader. The earlier one that it had replaced must not return then.
     public void Add(EntryName name) => _runs.Add(
         (name is { Dot.Writer: OrderBallot.Writer, Path.IsEmpty: false } ? new(name.Path, new(OrderBallot.Writer, 0)) : name, name, null));
 

@@ -1,6 +1,6 @@
 namespace AkkaKv.Core.Versions;
 
-/// <summary>The position of an ordered write in its partition: the term of its primary, and a sequence number in that term.</summary>
+/// <summary>The position of an ordered write in its partition: the term of its leader, and a sequence number in that term.</summary>
 /// <remarks>A ballot is the counter of a dot under one reserved writer, so contexts and tags need no second form.</remarks>
 public static class OrderBallot
 {

@@ -117,15 +117,6 @@ public static class SiblingSetCodec
         return isLone && reader.IsComplete;
     }
 
-    /// <summary>The same for the usual object with an intent, which has a later ballot than the ordered write of its value.</summary>
-    internal static bool TryReadClaimed(
-        ReadOnlyMemory<byte> bytes, out ulong ballot, out ulong valueBallot, out ReadOnlyMemory<byte> intent)
-    {
-        var reader = new ByteReader(bytes);
-        intent = TryReadLone(ref reader, out _, out _, out ballot, out valueBallot) ? reader.Block(int.MaxValue) : default;
-        return !intent.IsEmpty && reader.IsComplete && ballot > 0 && valueBallot > 0;
-    }
-
     /// <summary>The same for a reader.</summary>
     public static bool TryReadLone(ReadOnlyMemory<byte> bytes, out ReadOnlyMemory<byte> payload, out long expiresAtMillis) =>
         TryReadLone(bytes, out payload, out expiresAtMillis, out _);

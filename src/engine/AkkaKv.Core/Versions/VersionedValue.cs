@@ -62,7 +62,7 @@ public sealed record VersionedValue(Dot Dot, ValueContent Content)
     /// <summary>The names that lead to an entry; empty for a plain value.</summary>
     public ReadOnlyMemory<byte> Path { get; init; }
 
-    /// <summary>True when a primary has written it. See <see cref="Layers"/>.</summary>
+    /// <summary>True when a leader has written it. See <see cref="Layers"/>.</summary>
     public bool IsOrdered => Dot.Writer == OrderBallot.Writer;
 
     /// <inheritdoc cref="Order"/>

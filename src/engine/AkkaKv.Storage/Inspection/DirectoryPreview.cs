@@ -7,15 +7,14 @@ using AkkaKv.Storage.Log;
 namespace AkkaKv.Storage.Inspection;
 
 /// <summary>What a node must know of its directory before it opens the store, which would change the directory.</summary>
-/// <param name="IsFenced">Earlier releases refuse it already. Its log is then not read.</param>
+/// <param name="IsFenced">It has replicated logs, so earlier releases refuse it already. Its log is then not read.</param>
 /// <param name="Fact">The newest value of the requested fact; empty for none.</param>
 public sealed record DirectoryPreview(bool IsFenced, ReadOnlyMemory<byte> Fact)
 {
     private const int PieceBytes = 1 << 20;
 
-    /// <param name="needsLogs">Only a directory with replicated logs counts as fenced.</param>
     /// <returns>Null for a directory that cannot be read. Its opening names the cause.</returns>
-    public static DirectoryPreview? Of(string directory, string fact, bool needsLogs)
+    public static DirectoryPreview? Of(string directory, string fact)
     {
         if (!File.Exists(Path.Combine(directory, Manifest.FileName)))
             return new(IsFenced: false, default);
@@ -24,7 +23,7 @@ public sealed record DirectoryPreview(bool IsFenced, ReadOnlyMemory<byte> Fact)
             var disk = new ReadOnlyDisk(directory);
             using IDisposable held = disk.Lock();
             var manifest = Manifest.Load(disk);
-            bool isFenced = manifest.FormatVersion >= (needsLogs ? Manifest.EntriesVersion : Manifest.FencedVersion);
+            bool isFenced = manifest.FormatVersion >= Manifest.EntriesVersion;
             return new(isFenced, isFenced ? default : Newest(disk, manifest.StoreId, Encoding.ASCII.GetBytes(fact)));
         }
         catch (Exception unreadable) when (unreadable is StoreOpenException or IOException)

@@ -1,10 +1,11 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Groups;
-using AkkaKv.Core.Holds;
+using AkkaKv.Core.Intents;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Leaders;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Raft;
+using AkkaKv.Core.Transactions;
 using AkkaKv.Core.Upgrades;
 using Google.Protobuf;
 
@@ -208,9 +209,9 @@ internal static class LeaderTasks
             writer.Block(key.Span);
             writer.Count(operation is CommandOperation parts ? Write + parts.Parts.Length : operation is null ? NoOperation : Write);
             if (operation is CommandOperation command)
-                OrderMessages.PackParts(ref writer, command);
+                OperationFields.PackParts(ref writer, command);
             else if (operation is not null)
-                writer.Block(OrderMessages.ToProto((WriteOperation)operation).ToByteArray());
+                writer.Block(OperationFields.ToProto((WriteOperation)operation).ToByteArray());
         }
     }
 
@@ -225,8 +226,8 @@ internal static class LeaderTasks
             step = new(key, code switch
             {
                 NoOperation => null,
-                Write => OrderMessages.FromProto(reader.Proto(V1.WriteOperation.Parser)),
-                _ => OrderMessages.UnpackCommand(ref reader, code - Write),
+                Write => OperationFields.FromProto(reader.Proto(V1.WriteOperation.Parser)),
+                _ => OperationFields.UnpackCommand(ref reader, code - Write),
             });
         }
 

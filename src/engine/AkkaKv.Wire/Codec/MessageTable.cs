@@ -5,18 +5,16 @@ using AkkaKv.Core.Eviction;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Hints;
 using AkkaKv.Core.Histories;
-using AkkaKv.Core.Holds;
 using AkkaKv.Core.Ids;
+using AkkaKv.Core.Intents;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Leaders;
 using AkkaKv.Core.Membership;
-using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Pages;
 using AkkaKv.Core.Reaping;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Replication;
-using AkkaKv.Core.Runs;
 using AkkaKv.Core.Topology;
 using AkkaKv.Core.Transactions;
 using AkkaKv.Core.Transfer;
@@ -31,8 +29,7 @@ namespace AkkaKv.Wire.Codec;
 /// </summary>
 internal static class MessageTable
 {
-    public static readonly MessageRegistration[] All =
-        [.. OrdinaryKeys, .. Consensus, .. Transactions, .. Logs, .. Maintenance, .. Cluster, .. Facades];
+    public static readonly MessageRegistration[] All = [.. OrdinaryKeys, .. Logs, .. Maintenance, .. Cluster, .. Facades];
 
     private static MessageRegistration[] OrdinaryKeys =>
     [
@@ -59,73 +56,9 @@ internal static class MessageTable
         // Paged values.
         Of<PageFetchRequest>(ActorRole.Replica).AnsweredBy<PageFetchResponse>().KeyedBy(fetch => fetch.Key),
         Of<PageFetchResponse>(ActorRole.Request).SizedBy(fetch => fetch.Content.Length),
-        Of<DraftCopyRequest>(ActorRole.Replica).AnsweredBy<ReplicaMergeResponse>().KeyedBy(copy => copy.Key),
         Of<ReplicaViewRequest>(ActorRole.Replica).AnsweredBy<ReplicaViewResponse>().KeyedBy(view => view.Key),
         Of<ReplicaViewResponse>(ActorRole.Request)
             .SizedBy(view => view.Object.Length + view.Siblings.Sum(static one => one.Value.Length)),
-    ];
-
-    private static MessageRegistration[] Consensus =>
-    [
-        // Strong buckets.
-        Of<RegisterRequest>(ActorRole.Replica, ActorRole.Order).AnsweredBy<RegisterResponse>().KeyedBy(call => call.Key)
-            .SizedBy(call => call.Request.Steps.Sum(static step => step.Value.Length) + (call.Operation?.Bytes ?? 0)),
-        Of<RegisterResponse>(ActorRole.Request)
-            .SizedBy(done => done.Result.ValueOrDefault?.Steps.Sum(static step => step.Value.Length) ?? 0),
-        Of<RegisterVoteRequest>(ActorRole.Replica).AnsweredBy<RegisterVoteResponse>().KeyedBy(vote => vote.Key)
-            .SizedBy(vote => vote.Value?.Payload.Length ?? vote.Object.Length),
-        Of<RegisterVoteResponse>(ActorRole.Replica).SizedBy(vote => vote.Value?.Payload.Length ?? vote.Object.Length),
-
-        // Ordered writes.
-        Of<OrderRequest>(ActorRole.Order).KeyedBy(request => request.Key).SizedBy(request => request.Operation.Bytes)
-            .Packed(OrderMessages.Pack, OrderMessages.UnpackOrderRequest),
-        Of<OrderResponse>(ActorRole.Order, ActorRole.Runs).SizedBy(done => done.Result?.ValueOrDefault?.Reply.Length ?? 0)
-            .Packed(OrderMessages.Pack, OrderMessages.UnpackOrderResponse),
-        Of<OrderVoteRequest>(ActorRole.Replica).AnsweredBy<OrderVoteResponse>().KeyedBy(vote => vote.Key)
-            .SizedBy(vote => vote.Object.Length)
-            .Packed(OrderMessages.Pack, OrderMessages.UnpackOrderVoteRequest),
-        Of<OrderVoteResponse>(ActorRole.Order).SizedBy(vote => vote.Object.Length)
-            .Packed(OrderMessages.Pack, OrderMessages.UnpackOrderVoteResponse),
-        Of<AcceptsRequest>(ActorRole.Order).AnsweredBy<AcceptsResponse>()
-            .Packed(AcceptMessages.Pack, AcceptMessages.UnpackAcceptsRequest),
-        Of<AcceptsResponse>(ActorRole.Batches).Packed(AcceptMessages.Pack, AcceptMessages.UnpackAcceptsResponse),
-        Of<CommandsDone>(ActorRole.Runs).Packed(AcceptMessages.Pack, AcceptMessages.UnpackCommandsDone),
-
-        // Choosing and finding a primary.
-        Of<PrimaryRequest>(ActorRole.Order),
-        Of<PrimaryResponse>(ActorRole.Order),
-        Of<PreVoteRequest>(ActorRole.Order).AnsweredBy<PreVoteResponse>(),
-        Of<PreVoteResponse>(ActorRole.Order),
-        Of<TermEnded>(ActorRole.Order),
-        Of<Detour>(ActorRole.Order).KeyedBy(DetourMessages.PartitionKeyOf).On(DetourMessages.ClassOf),
-
-        // Runs of commands.
-        Of<BatchRequest>(ActorRole.Batches).SizedBy(batch => batch.Requests.Sum(static one => one.Operation.Bytes))
-            .Packed(BatchMessages.Pack, BatchMessages.UnpackBatchRequest),
-        Of<BatchResponse>(ActorRole.Runs).Packed(BatchMessages.Pack, BatchMessages.UnpackBatchResponse),
-        Of<BatchDecided>(ActorRole.Batches).Packed(BatchMessages.Pack, BatchMessages.UnpackBatchDecided),
-        Of<CopiesRequest>(ActorRole.Batches).AnsweredBy<CopiesResponse>()
-            .Packed(BatchMessages.Pack, BatchMessages.UnpackCopiesRequest),
-        Of<CopiesResponse>(ActorRole.Runs).SizedBy(response => response.Copies.Sum(static copy => copy.Object.Length))
-            .Packed(BatchMessages.Pack, BatchMessages.UnpackCopiesResponse),
-    ];
-
-    private static MessageRegistration[] Transactions =>
-    [
-        Of<HoldNotice>(ActorRole.Transactions),
-        Of<StepsRequest>(ActorRole.Batches).AnsweredBy<StepsResponse>().SizedBy(batch => batch.Steps[0].Operation.Bytes)
-            .Packed(StepMessages.Pack, StepMessages.UnpackStepsRequest),
-
-        // A large reply travels alone.
-        Of<StepsResponse>(ActorRole.Transactions).SizedBy(done => done.Results[0].Result?.ValueOrDefault?.Reply.Length ?? 0)
-            .Packed(StepMessages.Pack, StepMessages.UnpackStepsResponse),
-        Of<ProgramRequest>(ActorRole.Transactions).AnsweredBy<ProgramResponse>().SizedBy(request => request.Body.Length)
-            .Packed(ProgramMessages.Pack, ProgramMessages.UnpackProgramRequest),
-        Of<ProgramResponse>(ActorRole.Transactions).SizedBy(response => response.Result.Length)
-            .Packed(ProgramMessages.Pack, ProgramMessages.UnpackProgramResponse),
-        Of<ConsentRequest>(ActorRole.Transactions).AnsweredBy<ConsentResponse>().SizedBy(request => request.Result.Length)
-            .Packed(ProgramMessages.Pack, ProgramMessages.UnpackConsentRequest),
-        Of<ConsentResponse>(ActorRole.Transactions).Packed(ProgramMessages.Pack, ProgramMessages.UnpackConsentResponse),
     ];
 
     private static MessageRegistration[] Logs =>
@@ -136,6 +69,11 @@ internal static class MessageTable
             .Packed(LeaderMessages.Pack, LeaderMessages.UnpackRequests),
         Of<LeaderResponses>(ActorRole.Origin).SizedBy(LeaderMessages.BytesOf).Packed(LeaderMessages.Pack, LeaderMessages.UnpackResponses),
         Of<ClientWoken>(ActorRole.Origin).Packed(LeaderMessages.Pack, LeaderMessages.UnpackClientWoken),
+
+        // Snapshots of strong keys.
+        Of<RegisterSnapshotRequest>(ActorRole.Replica).AnsweredBy<RegisterResponse>().KeyedBy(read => read.Key),
+        Of<RegisterResponse>(ActorRole.Request)
+            .SizedBy(done => done.Result.ValueOrDefault?.Steps.Sum(static step => step.Value.Length) ?? 0),
     ];
 
     private static MessageRegistration[] Maintenance =>

@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using System.Text;
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Ordering;
 using Google.Protobuf;
 
 namespace AkkaKv.Wire.Codec;
@@ -69,15 +68,6 @@ internal ref struct PackedReader(ReadOnlySpan<byte> bytes, NodeId sender)
 
     public StoreKey Key() => Fields.KeyOf(Bytes());
 
-    /// <summary>A key and the block after it, which share one array.</summary>
-    public StoreKey Key(out ReadOnlyMemory<byte> block)
-    {
-        ReadOnlySpan<byte> key = Block();
-        byte[] both = [.. key, .. Block()];
-        block = both.AsMemory(key.Length);
-        return Fields.KeyOf(both.AsMemory(0, key.Length));
-    }
-
     public long Epoch() => Fields.EpochOf((long)Number());
 
     public NodeId Node()
@@ -89,8 +79,6 @@ internal ref struct PackedReader(ReadOnlySpan<byte> bytes, NodeId sender)
     }
 
     public Address Address() => new(Node(), Fields.RoleOf(Number32()), Number());
-
-    public OrderRoute Route() => new(Node(), Node(), Flag() ? Node() : null);
 
     /// <summary>A rare part, as Protocol Buffers.</summary>
     public T Proto<T>(MessageParser<T> parser)

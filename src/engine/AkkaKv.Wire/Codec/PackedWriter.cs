@@ -2,7 +2,6 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.Text;
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Ordering;
 
 namespace AkkaKv.Wire.Codec;
 
@@ -62,15 +61,6 @@ internal ref struct PackedWriter(IBufferWriter<byte> output, NodeId sender)
         Node(address.Node);
         Number((ulong)address.Role);
         Number(address.Number);
-    }
-
-    public void Route(OrderRoute route)
-    {
-        Node(route.Origin);
-        Node(route.Owner);
-        Flag(route.Via is not null);
-        if (route.Via is { } via)
-            Node(via);
     }
 
     public readonly void End() => output.Advance(_length);

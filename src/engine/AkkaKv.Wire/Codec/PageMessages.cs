@@ -20,9 +20,6 @@ internal static class PageMessages
     }
 
     [Checks]
-    public static void Check(DraftCopyRequest copy) => Fields.Require(copy.Digest != 0, "a draft has a digest", copy.Digest);
-
-    [Checks]
     public static void Check(V1.ReplicaViewRequest view)
     {
         Fields.Require(view.Owners.Count <= NodesMax, "a read has at most 64 owners", view.Owners.Count);

@@ -1,7 +1,7 @@
 using AkkaKv.Api;
 using AkkaKv.Api.Structures;
 using AkkaKv.Core.Gateway;
-using AkkaKv.Core.Holds;
+using AkkaKv.Core.Intents;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Leaders;
 using AkkaKv.Core.Operations;
@@ -18,28 +18,15 @@ internal static class RegisterMessages
     private static readonly KvLimits Limits = new(ValueBytesMax: int.MaxValue);
 
     [Converts]
-    public static V1.RegisterRequest ToProto(RegisterRequest call, NodeId sender)
-    {
-        V1.RegisterRequest proto = ToProto(call.Request, call.NowMillis, call.IsClockAhead);
-        (proto.TimeLeftTicks, proto.StartByTicks) = (call.Request.Timeout!.Value.Ticks, call.StartBy.Ticks);
-        (proto.Ticket, proto.ReplyTo) = (call.Ticket, Fields.ToProto(call.ReplyTo, sender));
-        if (call.Operation is CommandOperation command)
-            proto.Command = TransactionMessages.ToProto(command);
-        else if (call.Operation is TransactionOperation step)
-            proto.Transaction = TransactionMessages.ToProto(step, sender);
-        return proto;
-    }
+    public static V1.RegisterSnapshotRequest ToProto(RegisterSnapshotRequest read, NodeId sender) =>
+        new() { Request = ToProto(read.Request, nowMillis: 0, isClockAhead: false), ReplyTo = Fields.ToProto(read.ReplyTo, sender) };
 
     [Converts]
-    public static RegisterRequest FromProto(V1.RegisterRequest call, NodeId sender)
+    public static RegisterSnapshotRequest FromProto(V1.RegisterSnapshotRequest read, NodeId sender)
     {
-        StrongRequest request = RequestOf(call, new TimeSpan(call.TimeLeftTicks));
-        StoreKey key = RegisterOf(request);
-        return new(key, request, MillisOf(call.NowMillis), call.IsClockAhead, call.Ticket, Fields.FromProto(call.ReplyTo, sender))
-        {
-            Operation = call.Transaction is { } step ? TransactionMessages.FromProto(step, key, sender) : CommandOf(call, request),
-            StartBy = Fields.TimeOf(call.StartByTicks),
-        };
+        StrongRequest request = RequestOf(read.Request ?? new());
+        Fields.Require(RegisterSnapshots.NodeOf(request) is not null, "a read of a snapshot names it; steps", request.Steps.Count);
+        return new(RegisterOf(request), request, Fields.FromProto(read.ReplyTo, sender));
     }
 
     /// <summary>A task travels without a timeout, because the request to its leader has the time that is left.</summary>
@@ -47,14 +34,14 @@ internal static class RegisterMessages
     {
         V1.RegisterRequest proto = ToProto(task.Request, task.NowMillis, task.IsClockAhead);
         if (task.Command is { } command)
-            proto.Command = TransactionMessages.ToProto(command);
+            proto.Command = OperationFields.ToProto(command);
         writer.Block(proto.ToByteArray());
     }
 
     public static RegisterTask UnpackTask(ref PackedReader reader)
     {
         V1.RegisterRequest call = reader.Proto(V1.RegisterRequest.Parser);
-        StrongRequest request = RequestOf(call, timeout: null);
+        StrongRequest request = RequestOf(call);
         return new(RegisterOf(request), request, MillisOf(call.NowMillis), call.IsClockAhead, CommandOf(call, request));
     }
 
@@ -68,12 +55,11 @@ internal static class RegisterMessages
         IsClockAhead = isClockAhead,
     };
 
-    private static StrongRequest RequestOf(V1.RegisterRequest call, TimeSpan? timeout)
+    private static StrongRequest RequestOf(V1.RegisterRequest call)
     {
         var request = new StrongRequest(call.Bucket, [.. call.Steps.Select(FromProto)])
         {
             Id = Optional(call.Id),
-            Timeout = timeout,
             ObjectBytesMax = call.ObjectBytesMax,
         };
         KvError? error = StrongChecks.Check(request, Limits);
@@ -87,7 +73,7 @@ internal static class RegisterMessages
     {
         if (call.Command is not { } command)
             return null;
-        CommandOperation operation = TransactionMessages.FromProto(command);
+        CommandOperation operation = OperationFields.FromProto(command);
         Fields.Require(request is { Steps.Count: 1, Id: null }, "a command replaces one step; steps", request.Steps.Count);
         Fields.Require(operation.IsRead || !request.IsRead, "a command that writes replaces a write", request.Steps[0].Kind);
         return operation;
@@ -141,21 +127,6 @@ internal static class RegisterMessages
         Fields.Require(result is not null, "a response has an error or a result; bytes", done.Result.Length);
         return new(result, done.Ticket);
     }
-
-    [Checks]
-    public static void Check(RegisterVoteRequest vote)
-    {
-        bool followsKnown = RegisterState.RoundOf(vote.Ballot) is > 0 and <= RegisterState.RoundMax && vote.Known < vote.Ballot;
-        bool hasValue = vote.Value is not null || !vote.Object.IsEmpty;
-        Fields.Require(vote.Key.IsStrong, "a vote is about a strong key", vote.Key);
-        Fields.Require(vote.Kind == VoteKind.Read || followsKnown, "a ballot follows the known one", vote.Ballot);
-        Fields.Require(hasValue == (vote.Kind == VoteKind.Accept), "only an accept has a value", vote.Kind);
-    }
-
-    // An outcome of a newer release is no vote.
-    [Converts]
-    public static RegisterOutcome OutcomeOf(uint outcome) =>
-        outcome <= (uint)RegisterOutcome.DiskFull ? (RegisterOutcome)outcome : RegisterOutcome.Unsure;
 
     private static PartQuery QueryOf(byte[] bytes)
     {

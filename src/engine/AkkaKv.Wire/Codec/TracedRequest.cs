@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Ordering;
-using AkkaKv.Core.Replica;
+using AkkaKv.Core.Leaders;
+using AkkaKv.Core.Replication;
 using Google.Protobuf;
 
 namespace AkkaKv.Wire.Codec;
@@ -14,17 +14,15 @@ public sealed record TracedRequest(Message Request, ActivityContext Parent) : Me
     private const int ParentBytes = TraceIdBytes + 8;
 
     /// <summary>For a batch, in place of its one parent: that of each item, or the default if it is not sampled.</summary>
+    /// <remarks>For the messages of logs: those of the sampled requests in their entries.</remarks>
     public ActivityContext[]? ItemParents { get; init; }
-
-    /// <summary>The parent itself, if a caller of this node has sent the request.</summary>
-    public Activity? Span { get; init; }
 
     internal static Message Unwrap(Message message) => message is TracedRequest traced ? traced.Request : message;
 
     /// <summary>A malformed parent loses the trace, but not the request.</summary>
     internal static Message Read(Message request, ReadOnlySpan<byte> parents)
     {
-        if (((request as AcceptsRequest)?.Accepts.Length ?? (request as StepsRequest)?.Steps.Length) is not { } count)
+        if ((request is RaftEnvelopes ? parents.Length / ParentBytes : (request as LeaderRequests)?.Requests.Length) is not { } count)
             return parents.Length == ParentBytes ? new TracedRequest(request, ReadParent(parents)) : request;
         if (parents.Length != count * ParentBytes)
             return request;

@@ -1,6 +1,5 @@
 using System.Buffers;
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Replication;
 using Google.Protobuf;
@@ -57,7 +56,7 @@ public sealed class WireCodec : IMessageCodec
         Message message = registration.Read(envelope, sender);
 
         // A response may go directly to a caller, which would not unwrap it.
-        if (!envelope.TraceParent.IsEmpty && (registration.ResponseTo(message) is not null || message is OrderRequest or AcceptsRequest))
+        if (!envelope.TraceParent.IsEmpty && (registration.ResponseTo(message) is not null || message is RaftEnvelopes))
             message = TracedRequest.Read(message, envelope.TraceParent.Span);
         received = new Received(Fields.RoleOf(envelope.Role), envelope.Number, message);
         return true;

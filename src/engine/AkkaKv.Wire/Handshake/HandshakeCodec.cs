@@ -75,7 +75,6 @@ public static class HandshakeCodec
         MessageClass = (uint)hello.Class,
         ClusterId = hello.ClusterId,
         Process = hello.Process,
-        UsesLog = hello.UsesLog,
     };
 
     private static Hello FromProto(V1.Hello hello)
@@ -93,7 +92,6 @@ public static class HandshakeCodec
             hello.ClusterId)
         {
             Process = hello.Process,
-            UsesLog = hello.UsesLog,
         };
     }
 

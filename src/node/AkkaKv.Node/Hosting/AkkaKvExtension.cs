@@ -249,7 +249,7 @@ public sealed class AkkaKvExtension : IExtension
         Lifecycle.Close();
         lock (_startOrStop)
             _stopping.Cancel();
-        if (Node is { Stopped.IsCompleted: false } running && (DrainSetup.IsIn(_system) || running.HasBeenPrimary))
+        if (Node is { Stopped.IsCompleted: false } running)
             await ForwardDrain.DeclineAsync(running.Peers, untilIdle: true, CancellationToken.None);
 
         // If the node is still opening, its store must be closed too. If it failed to open, the reason was logged.

@@ -259,7 +259,6 @@ internal static class NodeOpening
         Transport = settings.IsSingle ? static (_, _) => { } : null,
         Peers = SettingsPlan.PeersOf(settings),
         Loops = plan.Loops,
-        UsesLog = plan.Actors.Gateway.UsesLog,
         LoopsPollSockets = plan.Loops <= NodeBudget.OfProcess.PollingLoopsMax,
         CallsMax = SettingsPlan.CallsMaxOf(settings),
         PeerBytesOutstandingMax = NodeBudget.OfProcess.PeerBytes,

@@ -10,23 +10,21 @@ using AkkaKv.Wire.Handshake;
 
 namespace AkkaKv.Node.Hosting;
 
-/// <summary>Keeps this release apart from earlier ones, unless the cluster has the level that they share. See ADR 83.</summary>
+/// <summary>Keeps this release apart from earlier ones, which order writes without the logs. See ADR 83.</summary>
 /// <remarks>
-/// This release writes the formats of level 5 under every label, and an earlier one obeys the label. So below that level:
 /// 1. A node that meets an earlier release at its start stops. A directory that was not fenced stays as it was.
-/// 2. Otherwise its store fences the directory before it writes, and the releases that cannot read level 5 refuse that.
+/// 2. Otherwise its store fences the directory before it writes an entry of a log, and earlier releases refuse that.
 /// 3. An earlier release that starts later is refused at each handshake.
-/// A node with replicated logs treats each member without them in that way, at any level, until its cluster has logs.
 /// </remarks>
 internal static class ReleaseCheck
 {
     /// <summary>Checks the members that a directory names, and changes nothing. It skips a fenced one, to save a read of its log.</summary>
     /// <returns>False when the check was skipped.</returns>
-    /// <exception cref="NodeRefusedException">A member runs an earlier release below the shared level.</exception>
+    /// <exception cref="NodeRefusedException">A member runs an earlier release.</exception>
     public static async Task<bool> TryCheckClosedAsync(KvNodePlan plan)
     {
         if (plan.Node.DataDirectory is not { } directory
-            || await Task.Run(() => DirectoryPreview.Of(directory, NodeStore.ConfigurationFact, plan.Runtime.UsesLog))
+            || await Task.Run(() => DirectoryPreview.Of(directory, NodeStore.ConfigurationFact))
                 is not { IsFenced: false } preview)
             return false;
         _ = ConfigurationCodec.TryDecode(preview.Fact, out ClusterConfiguration? stored);
@@ -34,14 +32,13 @@ internal static class ReleaseCheck
         return true;
     }
 
-    /// <summary>Asks each member of a configuration below the shared level, or of the settings, for its release.</summary>
-    /// <exception cref="NodeRefusedException">A member runs an earlier release below the shared level.</exception>
+    /// <summary>Asks each member of a configuration without logs, or of the settings, for its release.</summary>
+    /// <exception cref="NodeRefusedException">A member runs an earlier release.</exception>
     public static async Task CheckAsync(KvNodePlan plan, ClusterConfiguration? known)
     {
-        bool usesLog = plan.Runtime.UsesLog;
-        if (usesLog ? known?.Generation > 0 : known?.Formats.Active >= FormatLevels.Previous)
+        if (known?.Generation > 0)
             return;
-        if (usesLog && known is { LacksLogs: true } && plan.Node.Actors.TopologyOptions.FormatsMax < FormatLevels.Newest)
+        if (known is { LacksLogs: true } && plan.Node.Actors.TopologyOptions.FormatsMax < FormatLevels.Newest)
         {
             throw new NodeRefusedException(
                 NodeRefusal.Configuration,
@@ -52,18 +49,15 @@ internal static class ReleaseCheck
         RuntimeOptions runtime = plan.RuntimeIn(known);
         Hello?[] answers = await Task.WhenAll(
             runtime.Peers.Where(static peer => peer.Port != 0).Select(peer => PeerProbe.AskAsync(peer, runtime, plan.Node.Security?.Tls)));
-        if (usesLog && answers.OfType<Hello>().FirstOrDefault(hello => !hello.UsesLog && hello.Cluster == runtime.Cluster) is { } other)
-            throw new NodeRefusedException(NodeRefusal.Cluster, Hello.BesideMemberWithoutLog(other.Node));
-        IEnumerable<Hello> earlier = answers.OfType<Hello>().Where(hello => hello.IsOfEarlierRelease && hello.Cluster == runtime.Cluster);
-        if (earlier.FirstOrDefault(hello => known is { ClusterId: not 0 } || hello.IsBelowPreviousLevel) is { } member)
-            throw new NodeRefusedException(NodeRefusal.Cluster, Hello.BesideEarlierRelease(member.Node));
+        if (answers.OfType<Hello>().FirstOrDefault(hello => hello.IsOfEarlierRelease && hello.Cluster == runtime.Cluster) is { } member)
+            throw new NodeRefusedException(NodeRefusal.Cluster, $"{Hello.BesideEarlierRelease(member.Node)} This node's data is unchanged.");
     }
 
     /// <param name="formats">From the status of that member; null from a release without levels.</param>
-    /// <exception cref="NodeRefusedException">The member cannot reach the shared level.</exception>
+    /// <exception cref="NodeRefusedException">The member runs an earlier release.</exception>
     public static void RequireJoinable(Uri member, FormatStatus? formats)
     {
-        if (formats?.Newest is null or < (int)FormatLevels.Previous)
+        if (formats?.Newest is null or < (int)FormatLevels.Newest)
             throw new NodeRefusedException(NodeRefusal.Cluster, Hello.BesideEarlierRelease(member.ToString()));
     }
 }

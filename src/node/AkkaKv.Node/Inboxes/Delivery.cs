@@ -1,6 +1,5 @@
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Replica;
 
 namespace AkkaKv.Node.Inboxes;
@@ -32,7 +31,6 @@ internal readonly struct Delivery
     public StoreKey? Key => _payload switch
     {
         GatewayRunRequest { Commands: [var only] } => only.Key,
-        OrderRequest order => order.Key,
         GatewayGetRequest get => get.Hashed,
         GatewayPutRequest put => put.Hashed,
         ReplicaReadRequest read => read.Key,

@@ -194,7 +194,7 @@ internal sealed class EventLoop : IActorHost
             foreach (ActorCell cell in _unstarted)
                 _actors.Start(cell);
             _unstarted.Clear();
-            if (_options is { UsesLog: true, RunCallersAsynchronously: false })
+            if (!_options.RunCallersAsynchronously)
                 Callers.OpenPermanently();
             while (!_stopping)
             {

@@ -26,14 +26,8 @@ internal sealed record RuntimeOptions
     /// </summary>
     public ulong ClusterId { get; init; }
 
-    /// <summary>The oldest protocol version that peers may speak at the start.</summary>
-    internal int ProtocolMin { get; init; } = Hello.ProtocolVersionMin;
-
     /// <summary>Takes the messages for other nodes, on the sender's loop. With it the node neither listens nor dials.</summary>
     internal Action<Address, Message>? Transport { get; init; }
-
-    /// <summary>Replicated logs order the ordinary keys. Nodes that disagree refuse each other.</summary>
-    internal bool UsesLog { get; init; }
 
     /// <summary>No peer is admitted before <see cref="Core.Directories.PeersAdmitted"/> names it.</summary>
     internal bool AwaitsAdmission { get; init; }

@@ -88,12 +88,13 @@ internal sealed class NodePeers(
 
     public async Task<bool> DeclineForwardsAsync(CancellationToken cancellationToken)
     {
-        int partitions = options.Votes && !gateways.UsesLog ? options.Topology.Partitions : 0;
-        ActorRole coordinator = gateways.UsesLog ? ActorRole.Origin : ActorRole.Transactions;
-        IEnumerable<Address> actors = Enumerable.Range(0, options.Gateway.Gateways).Select(loop => gateways.Of(loop))
-            .SelectMany(gateway => options.Votes ? [gateway, gateway with { Role = coordinator }] : new[] { gateway })
-            .Concat(Enumerable.Range(0, partitions).Select(partition => new Address(options.Self, ActorRole.Order, (ulong)partition)))
-            .Concat(gateways.UsesLog ? [new(options.Self, ActorRole.Groups, 0)] : []);
+        Address[] actors = [.. Enumerable.Range(0, options.Gateway.Gateways).Select(loop => gateways.Of(loop))];
+        if (options.Votes)
+        {
+            IEnumerable<Address> origins = actors.Select(static gateway => gateway with { Role = ActorRole.Origin });
+            actors = [.. actors, .. origins, new(options.Self, ActorRole.Groups, 0)];
+        }
+
         GatewayDrainResponse?[] answers = await Task.WhenAll(actors.Select(actor =>
             gateways.AskAsync<GatewayDrainResponse>(actor, static to => new GatewayDrainRequest(to), cancellationToken).AsTask()));
         return Array.TrueForAll(answers, static done => done is { UnderWay: 0 });

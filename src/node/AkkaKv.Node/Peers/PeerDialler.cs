@@ -54,10 +54,10 @@ internal sealed class PeerDialler(
             if (tls is not null)
                 await tls.OpenAsync(either.Token);
             IConnection connection = tls is null ? plain : tls;
-            (int version, ulong process) = await AgreeAsync(connection, buffer, either.Token);
+            ulong process = await AgreeAsync(connection, buffer, either.Token);
             stood = true;
             _mayBeAwaySince = null;
-            await CarryAsync(connection, version, process, buffer, stop);
+            await CarryAsync(connection, process, buffer, stop);
         }
         catch (Exception cause) when (IsOfTheNetwork(cause))
         {
@@ -73,8 +73,8 @@ internal sealed class PeerDialler(
         return stood;
     }
 
-    // Returns the protocol version that both support, and the number of the peer's process.
-    private async Task<(int Version, ulong Process)> AgreeAsync(IConnection connection, ReceiveBuffer buffer, CancellationToken deadline)
+    // Returns the number of the peer's process.
+    private async Task<ulong> AgreeAsync(IConnection connection, ReceiveBuffer buffer, CancellationToken deadline)
     {
         Hello own = peers.HelloTo(link.Node.Name, group, options);
         await HandshakeExchange.SendAsync(connection, output => HandshakeCodec.Write(own, output), deadline);
@@ -86,7 +86,7 @@ internal sealed class PeerDialler(
         string? refusal = answer.Refusal ?? own.RefusalOf(answer.Hello);
         if (refusal is not null)
             throw UnknownPeers.IsOfSameCluster(own, answer) ? new PeerClosedException(refusal) : new WireFormatException(refusal);
-        return (own.VersionWith(answer.Hello), answer.Hello.Process);
+        return answer.Hello.Process;
     }
 
     private void ThrowIfShutOut()
@@ -95,9 +95,9 @@ internal sealed class PeerDialler(
             throw new WireFormatException(Hello.FoundedWithout(options.Self.Name));
     }
 
-    private async Task CarryAsync(IConnection connection, int version, ulong process, ReceiveBuffer buffer, CancellationToken stop)
+    private async Task CarryAsync(IConnection connection, ulong process, ReceiveBuffer buffer, CancellationToken stop)
     {
-        var sender = new PeerSender(connection, group, version, options, codec, link.Counters, peers.UnsentOf(group), clock);
+        var sender = new PeerSender(connection, group, options, codec, link.Counters, peers.UnsentOf(group), clock);
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var life = new Liveness(options.PingInterval);
         link.Up(group, sender, process);

@@ -26,7 +26,6 @@ internal sealed class PeerLink(PeerEndpoint endpoint, int index, RuntimeHooks ho
     private readonly DropLog _drops = new(hooks.Log, clock);
     private readonly string?[] _troubles = new string?[Classes];
     private readonly string?[] _reported = new string?[Classes];
-    private volatile int _version;
     private volatile PeerEndpoint _endpoint = endpoint;
     private volatile TaskCompletionSource _dialNow = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -36,9 +35,6 @@ internal sealed class PeerLink(PeerEndpoint endpoint, int index, RuntimeHooks ho
     public int Index { get; } = index;
 
     public PeerCounters Counters { get; } = new();
-
-    /// <summary>The protocol version of the last connection; null before the first.</summary>
-    public int? Version => _version == 0 ? null : _version;
 
     /// <inheritdoc cref="PeersAdmitted"/>
     public bool IsAdmitted { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } = true;
@@ -129,7 +125,6 @@ internal sealed class PeerLink(PeerEndpoint endpoint, int index, RuntimeHooks ho
             _troubles[(int)group] = _reported[(int)group] = null;
             Volatile.Write(ref _senders[(int)group], sender);
             _processes[(int)group] = process;
-            _version = (int)sender.Version;
             TellLocked();
         }
     }

@@ -43,7 +43,6 @@ internal sealed class PeerNetwork : IAsyncDisposable
         _table = table;
         _guard = guard;
         _table.ClusterId = options.ClusterId;
-        _table.ProtocolMin = options.ProtocolMin;
         foreach (PeerEndpoint peer in options.Peers)
             _links.Add(peer.Node.Name, MakeLink(peer));
         _table.Replace(_links.Values);
@@ -69,7 +68,6 @@ internal sealed class PeerNetwork : IAsyncDisposable
         switch (message)
         {
             case PeersWanted wanted:
-                RequireProtocol(Hello.ProtocolMinOf(wanted.AdmitsPreviousRelease));
                 Follow(wanted);
                 return true;
             case PeersAdmitted admitted:
@@ -98,14 +96,6 @@ internal sealed class PeerNetwork : IAsyncDisposable
 
     /// <summary>The same as <see cref="DisposeAsync"/>, without waiting.</summary>
     public void Stop() => _ = _stop.CancelAsync();
-
-    // A member may have been rolled back just before the level rose. The next handshake tells it to upgrade.
-    private void RequireProtocol(int version)
-    {
-        _table.ProtocolMin = version;
-        foreach (PeerLink link in _table.Links.Where(link => link.Version < version))
-            link.MoveTo(link.Endpoint.Host, link.Endpoint.Port);
-    }
 
     private void Follow(PeersWanted wanted)
     {

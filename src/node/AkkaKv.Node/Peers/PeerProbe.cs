@@ -26,8 +26,7 @@ internal static class PeerProbe
             if (secured is not null)
                 await secured.OpenAsync(deadline.Token);
             IConnection connection = secured ?? (IConnection)plain;
-            Hello own = new PeerTable { ClusterId = options.ClusterId, ProtocolMin = options.ProtocolMin }
-                .HelloTo(peer.Node.Name, MessageClass.Bulk, options);
+            Hello own = new PeerTable { ClusterId = options.ClusterId }.HelloTo(peer.Node.Name, MessageClass.Bulk, options);
             await HandshakeExchange.SendAsync(connection, output => HandshakeCodec.Write(own, output), deadline.Token);
             return (await HandshakeExchange.ReceiveAsync(connection, buffer, HandshakeCodec.ReadAnswer, deadline.Token)).Hello;
         }

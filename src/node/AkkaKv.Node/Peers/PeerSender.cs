@@ -17,7 +17,7 @@ namespace AkkaKv.Node.Peers;
 /// lock is taken for each message, because several loops send to one peer; threads almost never wait for it.
 /// </remarks>
 internal sealed class PeerSender(
-    IConnection connection, MessageClass group, int version, RuntimeOptions options, IMessageCodec codec, PeerCounters counters,
+    IConnection connection, MessageClass group, RuntimeOptions options, IMessageCodec codec, PeerCounters counters,
     UnsentBytes unsent, TimeProvider clock) : IDisposable
 {
     private readonly Lock _gate = new();
@@ -32,9 +32,6 @@ internal sealed class PeerSender(
     private bool _isClosed;
     private volatile Exception? _failure;
     private long _progressAt = clock.GetTimestamp();
-
-    /// <summary>The version of the protocol that both sides speak.</summary>
-    public int Version => version;
 
     /// <summary>When the network last took bytes.</summary>
     public long ProgressAt => Volatile.Read(ref _progressAt);

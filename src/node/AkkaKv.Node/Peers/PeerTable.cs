@@ -14,6 +14,8 @@ namespace AkkaKv.Node.Peers;
 /// </summary>
 internal sealed class PeerTable
 {
+    private const int Version = Hello.ProtocolVersion;
+
     private readonly UnsentBytes[] _unsent = [.. Enumerable.Range(0, PeerLink.Classes).Select(static _ => new UnsentBytes())];
     private volatile FrozenDictionary<string, PeerLink> _byName = FrozenDictionary<string, PeerLink>.Empty;
     private readonly Lock _answersLock = new();
@@ -36,22 +38,14 @@ internal sealed class PeerTable
         set => Volatile.Write(ref field, value);
     }
 
-    /// <summary>The oldest protocol version that peers may speak. It follows from the cluster's format level.</summary>
-    public int ProtocolMin
-    {
-        get => Volatile.Read(ref field);
-        set => Volatile.Write(ref field, value);
-    }
-
     /// <summary>The cluster was founded again without this node. It connects to no peer, so former members form no quorum.</summary>
     public bool IsShutOut => ClusterLineage.Succeeds(Volatile.Read(ref _successorId), ClusterId);
 
     /// <summary>The first message of this node on a connection.</summary>
     public Hello HelloTo(string peer, MessageClass group, RuntimeOptions options) =>
-        new(ProtocolMin, Hello.ProtocolVersion, options.Cluster, options.Self.Name, peer, options.RingPartitions, group, ClusterId)
+        new(Version, Version, options.Cluster, options.Self.Name, peer, options.RingPartitions, group, ClusterId)
         {
             Process = Process,
-            UsesLog = options.UsesLog,
         };
 
     /// <summary>Takes the cluster id of a node that has answered at a member's address.</summary>

@@ -233,7 +233,7 @@ internal sealed class PurgeRound(PurgeScope node, bool isCommanded)
     // The entries of the replicated logs have the values that were written, also those that were deleted since.
     private async Task PurgeEntriesAsync(CancellationToken cancellation)
     {
-        for (long began = node.Clock.GetTimestamp(); node.Plan.Actors.Gateway.UsesLog; await Task.Delay(Poll, node.Clock, cancellation))
+        for (long began = node.Clock.GetTimestamp(); ; await Task.Delay(Poll, node.Clock, cancellation))
         {
             Show("removes the applied entries of its logs", percent: 50);
             if (await node.Actors.AskAsync<PurgeResponse>(ActorRole.Groups, static to => new PurgeEntriesRequest(to), cancellation) is { })

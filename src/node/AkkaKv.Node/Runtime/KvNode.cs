@@ -102,9 +102,6 @@ internal sealed class KvNode : NodeService, IObservedNode, ILocalNode, IBackupRe
 
     internal IFacadeHost Peers { get; }
 
-    /// <summary>The clients of other nodes may have writes in flight here.</summary>
-    internal bool HasBeenPrimary => Gateways.UsesLog || _runtime.CountedByActors[(int)Counter.TermsWon] > 0;
-
     /// <summary>This node's name.</summary>
     public NodeId Self { get; }
 
@@ -178,9 +175,7 @@ internal sealed class KvNode : NodeService, IObservedNode, ILocalNode, IBackupRe
         _runtime.PostAlways(new Address(Self, ActorRole.RingManager, 0), new RingSubscribe(new Address(Self, ActorRole.Network, 0)));
         _runtime.Start();
         _ = Task.Run(() => Member.Purges.RunAsync(Stopped));
-        for (int loop = 0; _votes && !Gateways.UsesLog && loop < Loops.Count; loop++)
-            _ = Programs.ServeAsync(new Address(Self, ActorRole.Transactions, (ulong)loop));
-        if (Gateways.UsesLog)
+        if (_votes)
             _ = Programs.ServeAsync(new Address(Self, ActorRole.Groups, 0));
     }
 

@@ -20,7 +20,7 @@ internal sealed record KvNodePlan(NodePlan Node, RuntimeOptions Runtime)
         NodePlan node = Node.With(store);
         RuntimeOptions runtime = RuntimeIn(node.Actors.Configuration);
         runtime = runtime with { NamedPeers = Runtime.Peers, AwaitsAdmission = Node.Actors.Directories is not null };
-        return this with { Node = node, Runtime = runtime with { UsesLog = Node.Actors.Gateway.UsesLog } };
+        return this with { Node = node, Runtime = runtime };
     }
 
     /// <summary>The options of the runtime in a cluster with this configuration; null for that of the settings.</summary>
@@ -28,7 +28,6 @@ internal sealed record KvNodePlan(NodePlan Node, RuntimeOptions Runtime)
     {
         RingPartitions = known.Partitions,
         ClusterId = known.ClusterId,
-        ProtocolMin = Hello.ProtocolMinOf(known.AdmitsPreviousRelease),
         Peers = [.. known.Everyone.Where(member => member.Node != Runtime.Self).Select(PeerOf)],
     };
 

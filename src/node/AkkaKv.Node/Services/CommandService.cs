@@ -35,11 +35,7 @@ internal sealed class CommandService(
 
     public bool IsWatched => events.IsActive;
 
-    public bool IsUpgraded => ring()?.Formats >= FormatLevel.Sixth;
-
     public TransactionLimits TransactionLimits => _settings.Transactions;
-
-    public bool UsesLog => gateways.UsesLog;
 
     public bool OrdersReads(string bucket, RequestOptions options) =>
         ring() is { } known && OrderPolicy.Of(SettingsOf(known), known, bucket, options).Reads != OrderNeed.None;
@@ -89,11 +85,10 @@ internal sealed class CommandService(
         using RequestSpan? span = RequestSpan.IsWanted ? RequestSpan.Start(name, new EntryKey(bucket, commands[0].Key)) : null;
         options = ForEvents(options);
         GatewayRunResponse done;
-        int? readLoop = isAtomic && !gateways.UsesLog ? gateways.ReadLoops.Enter(run.Length) : null;
         try
         {
             bool isAsked = runtime.TryAsk(
-                readLoop is { } loop ? gateways.Of(loop) : gateways.OfCommands(run[0].Key),
+                gateways.ForCommands,
                 (bucket, run, options, isAtomic),
                 static (ask, replyTo) => new GatewayRunRequest(ask.bucket, ask.run, ask.options, replyTo) { IsAtomic = ask.isAtomic },
                 CancellationToken.None,
@@ -103,11 +98,6 @@ internal sealed class CommandService(
         catch (NodeStoppedException)
         {
             done = Stopped(run);
-        }
-        finally
-        {
-            if (readLoop is { } loop)
-                gateways.ReadLoops.Leave(loop, run.Length);
         }
 
         for (int at = 0; at < done.Results.Length; at++)

@@ -19,17 +19,11 @@ internal sealed class GatewayCalls(INodeRuntime runtime, NodeId self, int partit
     /// <summary>The requests that were refused before they reached a gateway.</summary>
     public long ShedRequests => Interlocked.Read(ref _shedRequests);
 
-    public ReadLoops ReadLoops { get; } = new(loops);
-
     /// <summary>The node has an actor at <see cref="ActorRole.Directories"/>.</summary>
     public bool ChecksDirectory { get; init; }
 
-    /// <summary>Replicated logs order all commands, transactions and strong keys.</summary>
-    public bool UsesLog { get; init; }
-
-    /// <summary>The coordinator of a transaction that begins with this key.</summary>
-    public Address CoordinatorOf(EntryKey first) =>
-        UsesLog ? new(self, ActorRole.Origin, (ulong)runtime.CallerLoop) : Of(HashOf(first)) with { Role = ActorRole.Transactions };
+    /// <summary>The coordinator of the caller's transactions.</summary>
+    public Address Origin => new(self, ActorRole.Origin, (ulong)runtime.CallerLoop);
 
     /// <summary>Null for an invalid key, which any gateway refuses.</summary>
     public static StoreKey? HashOf(EntryKey key) =>
@@ -53,7 +47,7 @@ internal sealed class GatewayCalls(INodeRuntime runtime, NodeId self, int partit
         Of(LoopRoute.Of(ActorRole.Replica, (ulong)new Token(key?.Hash ?? 0).PartitionIn(partitions), loops));
 
     /// <summary>The gateway for commands. A log's leader is on the first loop for all keys, so the request stays on the caller's.</summary>
-    public Address OfCommands(StoreKey? key) => UsesLog ? Of(runtime.CallerLoop) : Of(key);
+    public Address ForCommands => Of(runtime.CallerLoop);
 
     /// <summary>The gateway on an event loop.</summary>
     public Address Of(int loop) => new(self, ActorRole.Gateway, (ulong)loop);

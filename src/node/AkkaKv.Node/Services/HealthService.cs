@@ -22,7 +22,7 @@ internal sealed class HealthService(
 
     private readonly NodeId _self = plan.Actors.Self;
     private readonly IReadOnlyList<string> _outdatedLogs = plan.DataDirectory is { } data ? OutdatedLog.FoldersIn(data) : [];
-    private readonly FirstReadiness _first = new(gateway, servesCommands: plan.Actors.Replica.ElectsEarly, clock);
+    private readonly FirstReadiness _first = new(gateway, servesCommands: plan.Actors.Replica.ServesCommands, clock);
     private volatile bool _hasBelonged =
         !plan.IsJoining && plan.Actors.Configuration?.Everyone.Any(member => member.Node == plan.Actors.Self) != false;
 

@@ -50,7 +50,6 @@ internal abstract class NodeService : IAkkaKvNode, IBucketCounter, IFloorAdmin, 
         _gateway = new GatewayCalls(runtime, self, store.Partitions, plan.Loops)
         {
             ChecksDirectory = plan.Actors.Directories is not null,
-            UsesLog = plan.Actors.Gateway.UsesLog,
         };
         Topology = new TopologyService(_gateway, self, clock)
         {

@@ -20,15 +20,13 @@ internal sealed class NodeTransaction(
 {
     private readonly TransactionAttempt _attempt = new((ulong)Random.Shared.NextInt64(), options.BeganAt.UtcTicks, quorums)
     {
-        IsOptimistic = options.IsOptimistic,
         IsRepeated = options.IsRepeated,
         ReplyBytesMax = options.ReplyBytesMax,
         Keys = options.Keys,
-        Style = options.IsInteractive ? TransactionStyle.Interactive : options.IsBlind ? TransactionStyle.Blind : TransactionStyle.Listed,
+        IsInteractive = options.IsInteractive,
         MayShare = options.MayShare,
-        ReportsVersions = options.ReportsVersions,
-        CallsDrafts = options is { MayShare: true, ReportsVersions: false } && !runtime.IsInProgram,
-        Program = options.Program.IsEmpty ? null : new TransactionProgram(options.Program, options.WritesOneKey),
+        CallsDrafts = options.MayShare && !runtime.IsInProgram,
+        Program = options.Program,
         Origin = (ProgramRequest?)options.Origin,
     };
 
@@ -62,7 +60,7 @@ internal sealed class NodeTransaction(
     public async ValueTask<KvResult<ReadOnlyMemory<byte>[]>> RunAsync(IReadOnlyList<CommandStep> steps)
     {
         TransactionStep[] all = StepsOf(steps);
-        return _workspace?.TryRun(all) ?? CallDrafts(all, dropsReplies: false)
+        return CallDrafts(all, dropsReplies: false)
             ?? RepliesOf(await AskAsync(RequestOf(TransactionAction.Run, all), CancellationToken.None));
     }
 
@@ -114,7 +112,7 @@ internal sealed class NodeTransaction(
 
     private KvResult<ReadOnlyMemory<byte>[]>? CallDrafts(TransactionStep[] steps, bool dropsReplies)
     {
-        bool hasTurn = _workspace is not null || (_coordinator is { Role: ActorRole.Origin } && !_isOver);
+        bool hasTurn = _workspace is not null || (_coordinator is not null && !_isOver);
         if (!_attempt.CallsDrafts || !hasTurn)
             return null;
         _ofDrafts = null;
@@ -134,7 +132,8 @@ internal sealed class NodeTransaction(
         bool commits = request.Action is TransactionAction.Commit or TransactionAction.Execute;
         if (request is { IsFirst: true, Action: not TransactionAction.Block } && RequestSpan.IsWanted)
             _span = TransactionTraces.StartSpan(_attempt, FirstKeyOf(request));
-        _coordinator ??= gateways.CoordinatorOf(FirstKeyOf(request));
+        _span?.Resume();
+        _coordinator ??= gateways.Origin;
         if (!runtime.TryAskAtOnce(_coordinator.Value, request, static (ask, to) => ask with { ReplyTo = to }, cancellation, out var reply))
             return new(gateways.Busy());
         try
@@ -150,7 +149,7 @@ internal sealed class NodeTransaction(
         }
         catch (NodeStoppedException)
         {
-            bool mayHaveCommitted = commits || (request.IsFirst && _attempt.Program is not null);
+            bool mayHaveCommitted = commits || (request.IsFirst && !_attempt.Program.IsEmpty);
             return new(gateways.Stopped(mayHaveCommitted ? KvOutcome.Indeterminate : KvOutcome.NotAttempted));
         }
     }

@@ -12,7 +12,7 @@ namespace AkkaKv.Node.Services;
 /// <summary>Sends requests and operations on strong keys to their gateway.</summary>
 internal sealed class RegisterCalls(INodeRuntime runtime, GatewayCalls gateways)
 {
-    public async ValueTask<KvResult<StrongResult>> AskAsync(StrongRequest request, OrderedOperation? operation)
+    public async ValueTask<KvResult<StrongResult>> AskAsync(StrongRequest request, CommandOperation? operation)
     {
         StoreKey? hashed = GatewayCalls.HashOf(new EntryKey(request.Bucket, request.Steps[0].Key));
         try

@@ -28,11 +28,7 @@ internal sealed class StrongTransaction(INodeRuntime runtime, GatewayCalls gatew
         };
         (KvError? error, _) = await AttemptDriver.RunAsync(this, new AttemptLoop(parts.Traits, options, limits.RequestTimeout), clock);
         if (error is null)
-        {
-            return (gateways.UsesLog ? parts.ResultOf(_committed, _pending) : parts.WithVersions(_committed, _pending))
-                ?? (KvResult<StrongResult>)TransactionErrors.Undecided();
-        }
-
+            return parts.ResultOf(_committed, _pending) ?? (KvResult<StrongResult>)TransactionErrors.Undecided();
         if (error.Code == KvErrorCode.ObjectTooLarge)
             return isBounded ? error with { ObjectBytes = bytesMax } : StrongErrors.ResultTooLarge((int)bytesMax);
         return error;
@@ -51,12 +47,7 @@ internal sealed class StrongTransaction(INodeRuntime runtime, GatewayCalls gatew
     public async ValueTask<FailedAttempt?> AttemptAsync(AttemptOptions options)
     {
         _pending = null;
-        options = options with
-        {
-            IsBlind = true,
-            ReportsVersions = !gateways.UsesLog,
-            Program = options.MayForward ? parts.ToProgram() : default,
-        };
+        options = options with { Program = options.MayForward ? parts.ToProgram() : default };
         using var transaction = new NodeTransaction(runtime, gateways, options, options.Options, ended: static _ => { });
 
         // With a result, another node has run the request.

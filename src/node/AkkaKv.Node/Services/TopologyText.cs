@@ -33,11 +33,10 @@ internal static class TopologyText
             NoMajority = told.MissingVotes.IsNone ? null : told.MissingVotes.Text,
             Workers = [.. WorkersOf(configuration)],
             Formats = new FormatStatus(
-                (int)configuration.Formats.Active,
-                (int)configuration.Formats.Required,
-                CanRollBack: configuration.Formats.AdmitsPreviousRelease
-                    && (configuration.Formats.Active == FormatLevels.Newest || !told.FormatsWaiting.IsNone),
-                told.FormatsWaiting.Text) { Newest = (int)FormatLevels.Newest },
+                (int)configuration.Formats.Active, (int)configuration.Formats.Required, CanRollBack: false, told.FormatsWaiting.Text)
+            {
+                Newest = (int)FormatLevels.Newest,
+            },
             Encoded = ConfigurationCodec.Encode(configuration),
         };
     }

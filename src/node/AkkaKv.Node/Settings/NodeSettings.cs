@@ -14,9 +14,6 @@ internal sealed record NodeSettings
     /// <summary>The node has no peers, and opens no port for them.</summary>
     internal bool IsSingle { get; init; }
 
-    /// <summary>Replicated logs order the ordinary keys. It is an unfinished feature, so no setting has it.</summary>
-    internal bool UsesLog { get; init; } = Environment.GetEnvironmentVariable(Hello.LogVariable) == "1";
-
     public required ClusterOptions Cluster { get; init; }
 
     public required LocalNodeOptions Node { get; init; }

@@ -39,7 +39,7 @@ internal static class SettingsCatalog
         new(ContextSecret, null, SettingRule.Secret,
             "Seals the contexts instead of the secret that the cluster makes itself; the same on every member.") { Secret = true },
         new("Cluster:FormatLevelMax", null, SettingRule.Whole((int)FormatLevels.Previous, (int)FormatLevels.Newest),
-            "Keeps the cluster's format level from rising above this one, so that a rollback stays possible. Set it on every member."),
+            "Keeps the cluster's format level from rising above this one. An upgrade from level 5 refuses it."),
         new("Cluster:Members:*:Name", null, SettingRule.Name, "A member's name, unique in the cluster."),
         new("Cluster:Members:*:Endpoint", null, SettingRule.HostPort, "Where the other nodes reach it."),
         new("Cluster:Members:*:Http", null, SettingRule.HttpUrl, "Where clients reach it."),

@@ -160,7 +160,7 @@ internal static class SettingsPlan
     public static ClusterFacts FactsOf(NodeSettings settings) => new(
         settings.Cluster.Name,
         ClusterFacts.FingerprintOf(SecretOf(settings.Cluster)),
-        Hello.ProtocolVersionMin,
+        Hello.ProtocolVersion,
         Hello.ProtocolVersion);
 
     private static NodeOptions ActorsOf(NodeSettings settings, NodeId self, int loops)
@@ -190,7 +190,6 @@ internal static class SettingsPlan
             RequestsMax = settings.Limits.RequestsPerLoopMax,
             Transactions = TransactionLimits.Of(NodeBudget.OfProcess.MemoryBytes, bytesMin: settings.Limits.RequestBytesInFlightMax / 4),
             Gateways = loops,
-            UsesLog = settings.UsesLog,
             CommandsNeedMajority = settings.Node.CommandsNeedMajority,
             WithoutMajority = cluster.WithoutMajority,
         };
@@ -219,7 +218,7 @@ internal static class SettingsPlan
     // Two of the largest values can always be concurrent.
     private static ReplicaOptions ReplicaOf(LimitsOptions limits, LocalNodeOptions node, int loops, long farRate) => new(limits.SiblingsMax)
     {
-        ElectsEarly = (node.RedisListen ?? node.MemcachedListen) is not null,
+        ServesCommands = (node.RedisListen ?? node.MemcachedListen) is not null,
         StructureBytesMax = limits.PageBytesMax,
         ValueBytesMax = limits.ValueBytesMax,
         Pages = new PageOptions

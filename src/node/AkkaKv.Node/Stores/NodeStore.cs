@@ -49,13 +49,6 @@ internal sealed class NodeStore(INodeStore store, ClusterConfiguration? configur
         try
         {
             ClusterConfiguration? configuration = ConfigurationIn(store);
-            if (!plan.Actors.Gateway.UsesLog && (store.Status.LogRecords > 0 || configuration?.Generation > 0))
-            {
-                throw new StoreOpenException(
-                    $"{store.Identity.Directory} has replicated logs, and their writes would be lost without them. "
-                    + $"Start the node with {Hello.LogVariable}=1, or with an empty directory.");
-            }
-
             if (configuration is null || configuration.Partitions == partitions)
                 return new NodeStore(store, configuration, partitions);
 

@@ -3,9 +3,9 @@ using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Hosting;
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Ordering;
-using AkkaKv.Core.Registers;
-using AkkaKv.Core.Replica;
+using AkkaKv.Core.Leaders;
+using AkkaKv.Core.Raft;
+using AkkaKv.Core.Replication;
 using AkkaKv.Core.Transactions;
 using AkkaKv.Wire.Codec;
 
@@ -14,7 +14,7 @@ namespace AkkaKv.Node.Tracing;
 /// <summary>Follows sampled requests through the actors of one event loop, on its thread. The actors know nothing of it.</summary>
 /// <remarks>
 /// All that a coordinator sends belongs to the trace in which it was spawned, or in a batch to that of its key. A replica serves many,
-/// so its votes and store writes are assigned to its open spans by their key. See ADR 71.
+/// so its store writes are assigned to its open spans by their key. See ADR 71.
 /// </remarks>
 internal sealed class LoopTracer(NodeId node, ActorTable actors, TimeProvider clock)
 {
@@ -29,14 +29,14 @@ internal sealed class LoopTracer(NodeId node, ActorTable actors, TimeProvider cl
     // The oldest comes first.
     private readonly List<OpenSpan> _open = [];
 
-    // The sampled accepts of the batch that is being handled.
-    private readonly Dictionary<StoreKey, ActivityContext> _accepts = [];
-    private readonly TransactionTraces _transactions = new();
+    // The parents of the store's next write of an entry.
+    private readonly List<ActivityContext> _unwritten = [];
+
     private OperationTrace?[]? _operations;
     private int _lastOperation;
 
     /// <summary>False while no sent message can belong to a trace.</summary>
-    public bool IsActive => actors.Operation != 0 || _open.Count != 0 || _accepts.Count != 0 || !_transactions.IsEmpty;
+    public bool IsActive => actors.Operation != 0 || _open.Count != 0 || _unwritten.Count != 0;
 
     /// <summary>The timestamps of the sync whose writes the store is acknowledging now.</summary>
     public (long Start, long End)? Sync { get; set; }
@@ -48,15 +48,15 @@ internal sealed class LoopTracer(NodeId node, ActorTable actors, TimeProvider cl
         if (message is TracedRequest traced)
         {
             message = traced.Request;
-            Note(cell, traced);
-            Activity? span = RequestStep.Of(message, cell.Self) is { } step ? Open(step, cell.Self, traced.Parent) : null;
+            if (traced.ItemParents is { } parents && cell.Self.Role == ActorRole.Groups)
+                OnLogBatch(cell.Self, message, parents);
+            Activity? span = RequestStep.Of(message) is { } step ? Open(step, cell.Self, traced.Parent) : null;
             if (cell.Self.Role == ActorRole.Gateway)
                 actors.Operation = BeginOperation(traced, span?.Context ?? traced.Parent);
         }
 
         actors.Handle(cell, message);
         actors.Operation = 0;
-        _accepts.Clear();
     }
 
     /// <returns>The message to send instead.</returns>
@@ -64,13 +64,13 @@ internal sealed class LoopTracer(NodeId node, ActorTable actors, TimeProvider cl
     {
         if (RequestStep.EndOf(message) is var (ticket, error))
             Close(to, message.GetType(), ticket, error);
-        if ((OnSendBatched(to, message) ?? OnSendOfTransaction(to, message)) is { } batched)
-            return batched;
+        if (OnSendOfLog(to, message) is { } ofLog)
+            return ofLog;
         if (message is WriteHandBack back && ParentOfOperation(back.Plan.Key) is { } restarted)
             return new TracedRequest(message, restarted);
         if (message is IKeyRequest { Hashed: { } key } && (ParentOfOperation(key) ?? ParentOfUnordered(key)) is { } unordered)
             return new TracedRequest(message, unordered);
-        if (RequestStep.Of(message, to) is not { } step || ParentOf(message, step) is not { } parent)
+        if (RequestStep.Of(message) is not { Key: { } stepKey } step || ParentOf(message, stepKey) is not { } parent)
             return message;
         if (to.Role != ActorRole.Store)
             return new TracedRequest(message, to.Role == ActorRole.Gateway ? PassOn(step) ?? parent : parent);
@@ -81,8 +81,6 @@ internal sealed class LoopTracer(NodeId node, ActorTable actors, TimeProvider cl
     /// <summary>Ends the spans of requests that their actors have dropped.</summary>
     public void EndOverdue()
     {
-        if (!_transactions.IsEmpty)
-            _transactions.RemoveEnded();
         while (_open.Count > 0 && actors.NowTicks - _open[0].StartTicks > ResponseWaitMax.Ticks)
         {
             LoopSpans.End(_open[0].Span, "no-response");
@@ -90,98 +88,59 @@ internal sealed class LoopTracer(NodeId node, ActorTable actors, TimeProvider cl
         }
     }
 
-    private void Note(ActorCell cell, TracedRequest traced)
-    {
-        switch (traced)
-        {
-            case { Request: AcceptsRequest batch, ItemParents: { } parents }: NoteAccepts(batch, parents); break;
-            case { Request: StepsRequest batch, ItemParents: { } parents }: OpenSteps(cell.Self, batch, parents); break;
-            case { Request: ProgramRequest program }: TransactionTraces.Note(program, traced.Parent); break;
-            case { Request: TransactionRequest { IsFirst: true } first, Span: { } span } when cell.Actor is TransactionActor actor:
-                _transactions.Add(actor, first.Attempt, span);
-                break;
-            default: break;
-        }
-    }
-
-    private void OpenSteps(Address actor, StepsRequest batch, ActivityContext[] parents)
+    private void OnLogBatch(Address host, Message batch, ActivityContext[] parents)
     {
         for (int at = 0; at < parents.Length; at++)
         {
-            if (parents[at] != default)
-                Open(RequestStep.OfBatched(batch.Steps[at], batch.ReplyTo), actor, parents[at]);
+            if (batch is LeaderRequests asked && parents[at] != default)
+                Open(RequestStep.Of(asked.Requests[at], asked.ReplyTo), host, parents[at]);
+            else if (batch is RaftEnvelopes && parents[at] != default && _unwritten.Count < OpenMax)
+                _unwritten.Add(parents[at]);
         }
     }
 
-    private void NoteAccepts(AcceptsRequest batch, ActivityContext[] parents)
-    {
-        for (int at = 0; at < parents.Length; at++)
-        {
-            if (parents[at] != default)
-                _accepts[batch.Accepts[at].Key] = parents[at];
-        }
-    }
-
-    /// <summary>Gives a sampled write the spans that it would have alone, while it stays in its batches.</summary>
-    /// <returns>The message to send instead; null for one that belongs to no batch.</returns>
-    private Message? OnSendBatched(Address to, Message message)
+    /// <summary>Gives a sampled task the spans that it would have alone, while it stays in its batches and its entry.</summary>
+    /// <returns>The message to send instead; null for one that belongs to no log.</returns>
+    private Message? OnSendOfLog(Address to, Message message)
     {
         switch (message)
         {
-            case AcceptsRequest batch:
-                return WithParents(batch, batch.Accepts, static (tracer, one) => tracer.ParentOfAccept(one.Key));
-            case OrderVoteRequest unusual when _accepts.TryGetValue(unusual.Key, out ActivityContext parent):
-                return new TracedRequest(unusual, parent);
-            // The usual accept goes to the store without a message to its replica, and is granted when it is durable.
-            case StoreWriteRequest write when actors.Current?.Self.Role == ActorRole.Order && ParentOfAccept(write.Key) is { } cause:
-                RequestStep step = RequestStep.Of(write, to)!.Value;
-                if (Open(step with { Name = RequestStep.NameOf(VoteKind.Accept) }, write.ReplyTo, cause) is { } vote)
-                    Open(step, to, vote.Context);
-                return write;
-            case CommandsDone done:
-                foreach (CommandDone one in done.Results)
-                    Close(to, typeof(OrderResponse), one.Ticket, error: null);
+            case LeaderRequests batch:
+                return WithParents(batch, Array.ConvertAll(batch.Requests, one =>
+                    _open.Find(open => open.Step.IsCarriedBy?.Invoke(one.Task) is true)?.Span.Context ?? default));
+            case LeaderResponses done:
+                foreach (LeaderResponse one in done.Responses.Where(static one => one.Outcome != LeaderOutcome.Pending))
+                    Close(to, typeof(LeaderResponses), one.Number, RequestStep.ErrorOf(one));
                 return done;
+            case RaftEnvelopes batch when Array.Exists(batch.Envelopes, static one => one.Message is AppendRequest { Entries: not [] }):
+                return WithParents(batch, TasksNewTo(to.Node));
+            case StoreWriteRequest { Space: StoreSpace.Entries, Sync: not SyncNeed.Later } write:
+                foreach (ActivityContext parent in _unwritten.Concat(TasksNewTo(node)))
+                    Open(RequestStep.Of(write)!.Value, to, parent);
+                _unwritten.Clear();
+                return write;
+            case NextProgramsResponse next:
+                foreach (ProgramRequest program in next.Programs)
+                {
+                    if (_open.Find(open => (open.Step.Task as ProgramTask)?.Body.Equals(program.Body) is true) is { } traced)
+                        TransactionTraces.Note(program, traced.Span.Context);
+                }
+
+                return next;
             default:
                 return null;
         }
     }
 
-    /// <returns>The message to send instead; null for one that belongs to no sampled transaction.</returns>
-    private Message? OnSendOfTransaction(Address to, Message message)
-    {
-        switch (message)
-        {
-            case StepsRequest batch:
-                return WithParents(batch, batch.Steps, static (tracer, one) => tracer._transactions.ParentOf(one.Operation));
-            case StepsResponse done:
-                foreach (StepDone one in done.Results)
-                    Close(to, typeof(StepsResponse), one.Ticket, RequestStep.ErrorOf(one.Result));
-                return done;
-            case ProgramRequest program: return Below(_transactions.ParentOf(program.Ticket));
-            case GatewayOperationRequest step: return Below(_transactions.ParentOf(step.Operation));
-            case GatewayStrongRequest step: return Below(_transactions.ParentOf(step.Operation));
-            default: return null;
-        }
+    private static Message WithParents(Message batch, ActivityContext[] parents) =>
+        Array.Exists(parents, static parent => parent != default) ? new TracedRequest(batch, default) { ItemParents = parents } : batch;
 
-        TracedRequest? Below(ActivityContext? parent) => parent is null ? null : new(message, parent.Value);
-    }
-
-    private Message WithParents<T>(Message batch, T[] items, Func<LoopTracer, T, ActivityContext?> parentOf)
-    {
-        ActivityContext[]? parents = null;
-        for (int at = 0; at < items.Length; at++)
-        {
-            if (parentOf(this, items[at]) is { } parent)
-                (parents ??= new ActivityContext[items.Length])[at] = parent;
-        }
-
-        return parents is null ? batch : new TracedRequest(batch, default) { ItemParents = parents };
-    }
-
-    private ActivityContext? ParentOfAccept(StoreKey key) => _accepts.TryGetValue(key, out ActivityContext parent)
-        ? parent
-        : _open.Find(open => open.Step.Causes == typeof(OrderVoteRequest) && open.Step.Key.Equals(key))?.Span.Context;
+    // A task counts as a part of the next entry that a member gets. A program writes by the commit of its own attempt.
+    private ActivityContext[] TasksNewTo(NodeId member) =>
+    [
+        .. _open.Where(open => open.Step.Task is not (null or ProgramTask or HoldTask) && open.Members.Add(member))
+            .Select(static open => open.Span.Context),
+    ];
 
     private int BeginOperation(TracedRequest traced, ActivityContext parent)
     {
@@ -207,20 +166,18 @@ internal sealed class LoopTracer(NodeId node, ActorTable actors, TimeProvider cl
         return passed.Parent;
     }
 
-    // An operation that has found no primary returns to the gateway as a read and a write, with the same instance of its key.
+    // An operation that has found no leader returns to the gateway as a read and a write, with the same instance of its key.
     private ActivityContext? ParentOfUnordered(StoreKey key) =>
         _open.Find(open => open.Step.Operation is not null && ReferenceEquals(open.Step.Key, key))?.Span.Context;
 
-    private ActivityContext? ParentOf(Message request, RequestStep step)
+    private ActivityContext? ParentOf(Message request, StoreKey key)
     {
         if (actors.Operation != 0)
-            return ParentOfOperation(step.Key);
+            return ParentOfOperation(key);
         Type type = request.GetType();
         foreach (OpenSpan open in _open)
         {
-            if (open.Step.Causes != type || open.HasWritten || !open.Step.Key.Equals(step.Key) || !open.IsServedBy(actors.Current?.Self))
-                continue;
-            if (step.Operation is not null && !ReferenceEquals(step.Operation, open.Step.Operation))
+            if (open.Step.Causes != type || open.HasWritten || !key.Equals(open.Step.Key) || open.Actor != actors.Current?.Self)
                 continue;
             open.HasWritten = request is StoreWriteRequest;
             return open.Span.Context;
@@ -262,7 +219,7 @@ internal sealed class LoopTracer(NodeId node, ActorTable actors, TimeProvider cl
     {
         public bool HasWritten { get; set; }
 
-        // A batch hands its steps to the primaries on its event loop.
-        public bool IsServedBy(Address? sender) => sender == Actor || (Actor.Role == ActorRole.Batches && sender?.Role == ActorRole.Order);
+        /// <summary>For a task at its leader: the members that have got its entry.</summary>
+        public HashSet<NodeId> Members => field ??= [];
     }
 }

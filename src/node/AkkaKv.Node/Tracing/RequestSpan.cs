@@ -46,8 +46,11 @@ internal sealed class RequestSpan : IDisposable
 
     /// <summary>Lets a message to the actors continue the trace, if the current span is that of a sampled request.</summary>
     public static Message Attach(Message request) => IsWanted && Activity.Current is { Recorded: true } span && span.Source == Source
-        ? new TracedRequest(request, span.Context) { Span = span }
+        ? new TracedRequest(request, span.Context)
         : request;
+
+    /// <summary>Makes it the current span again, for a later call of the same request.</summary>
+    public void Resume() => Activity.Current = _span is { IsStopped: false } ? _span : Activity.Current;
 
     /// <summary>Records how the request ended.</summary>
     public KvResult<EntrySnapshot> End(KvResult<EntrySnapshot> result)

@@ -87,7 +87,7 @@ internal sealed class LiveNodes
         ];
         Array.ForEach(nodes, one => _seen[one.Name] = one);
 
-        // A primary saves its clients a hop. Among these, the lowest number is likely the oldest member, which all clients know.
+        // A leader saves its clients a hop. Among these, the lowest number is likely the oldest member, which all clients know.
         HashSet<string> primaries = [.. _node.Members.PreferredPrimariesAmong([.. nodes.Select(static one => one.Name)])];
         return [.. nodes.OrderByDescending(one => primaries.Contains(one.Name))
             .ThenBy(static one => one.Name.Length).ThenBy(static one => one.Name, StringComparer.Ordinal)];

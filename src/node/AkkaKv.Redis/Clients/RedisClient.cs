@@ -46,7 +46,7 @@ internal sealed class RedisClient(long id, RedisNode node, ConnectionContext con
     /// <summary>The attempt that it makes next for a client of another node; null for a connection, and once it has begun.</summary>
     public AttemptOptions? Forwarded { get; set; }
 
-    /// <summary>When one of its transactions last failed for lack of a primary or a majority; null for never.</summary>
+    /// <summary>When one of its transactions last failed for lack of a leader or a majority; null for never.</summary>
     public long? GaveUpAt { get; set; }
 
     public HashSet<Topic> Channels { get; } = [];

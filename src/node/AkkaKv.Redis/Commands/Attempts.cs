@@ -34,9 +34,6 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys) :
     /// <summary>Its body needs replies before its last command, as that of a script does.</summary>
     public bool HasRounds { get; init; }
 
-    /// <inheritdoc cref="AttemptOptions.IsBlind"/>
-    public bool IsBlind { get; init; }
-
     /// <summary>The few small writes that are its whole body, whose reply is OK; null for another body.</summary>
     public KeyStep[]? Writes { get; init; }
 
@@ -58,7 +55,7 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys) :
     {
         OnlyReads = OnlyReads,
         IsLarge = IsLarge,
-        HasRounds = (IsScript || HasRounds) && Program is not null && Node.Commands.UsesLog,
+        HasRounds = (IsScript || HasRounds) && Program is not null,
         IsWoken = Woken is not null,
         HasOwnOptions = client.Options != RequestOptions.Default,
 
@@ -149,13 +146,11 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys) :
         using GatePlace place = Node.Admit();
         client.Database = _database;
         bool isOneRequest = _options.MayShare && Writes?.Length == all.Length;
-        bool hasProgram = _options.MayForward && !(isOneRequest && Node.Commands.UsesLog);
+        bool hasProgram = _options.MayForward && !isOneRequest;
         AttemptOptions options = _options with
         {
             // Its first round takes all of these. A larger transaction takes its keys in further rounds.
             Keys = all.Length <= TransactionLimits.RoundCommandsMax ? all : all[..1],
-            IsBlind = IsBlind,
-            WritesOneKey = hasProgram && all.Length == 1 && Program?.Requests.All(ScriptCommands.MayWriteOneKey) is true,
             Program = hasProgram && Program is var (kind, requests) ? ProgramCodec.Encode(client, kind, requests) : default,
         };
         ICommandTransaction core = (options.IsRepeated ? null : Woken) ?? Node.Commands.Begin(options);
@@ -163,7 +158,6 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys) :
         {
             Now = Node.Store.Now,
             Used = _used,
-            UsesLog = Node.Commands.UsesLog,
             Gate = Node.Gate,
             Limits = Node.Commands.TransactionLimits,
         };

@@ -7,10 +7,10 @@ using AkkaKv.Serving;
 
 namespace AkkaKv.Redis.Commands;
 
-/// <summary>Lets a command wait for an element. The primary of each key serves the clients of all nodes in their order.</summary>
+/// <summary>Lets a command wait for an element. The leader of each key serves the clients of all nodes in their order.</summary>
 internal static class BlockingCommands
 {
-    // The wait for one key, here and at its primary.
+    // The wait for one key, here and at its leader.
     private const int KeyOverheadBytes = 2048;
 
     private static readonly TimeSpan ErrorPause = TimeSpan.FromMilliseconds(20);

@@ -33,22 +33,6 @@ internal static class CommandTable
         throw new RedisException($"ERR unknown command '{request.Shown(0)}'. {reason}");
     }
 
-    /// <summary>True for a command that a member may not know. That member could be the primary, or have to replay an intent.</summary>
-    public static bool AwaitsUpgrade(RedisClient client, Request request) =>
-        (request.Name is "hsetex" or "hgetex" or "hgetdel" or "delex" or "digest"
-            || (request.Name == "set" && StringCommands.Compares(request)))
-        && !client.Node.Commands.IsUpgraded;
-
-    /// <exception cref="RedisException">The command <see cref="AwaitsUpgrade"/>.</exception>
-    public static void RequireUpgrade(RedisClient client, Request request)
-    {
-        if (AwaitsUpgrade(client, request))
-        {
-            throw RedisException.Refused($"this form of '{request.Name}' needs format level 6, so nothing was changed. "
-                + "Upgrade all nodes, and remove Cluster:FormatLevelMax.");
-        }
-    }
-
     /// <summary>True for a command that AkkaKv lacks, and that a script may use on a key in Redis.</summary>
     public static bool IsOnlyInRedis(string name) => name is "migrate";
 

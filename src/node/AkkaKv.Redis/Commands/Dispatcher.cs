@@ -167,7 +167,7 @@ internal sealed class Dispatcher(RedisClient client)
     private KeyCommand? OnOneKey(Request request) => !client.Transaction.IsOpen && !client.IsOnlySubscriber
         && CommandTable.ByName.TryGetValue(request.Name, out Command? named)
         && named is KeyCommand command && command.Fits(request) && command.HasOneKey(request)
-        && Authorization.AllowsOneKey(client, command, request) && !CommandTable.AwaitsUpgrade(client, request) ? command : null;
+        && Authorization.AllowsOneKey(client, command, request) ? command : null;
 
     [AsyncMethodBuilder(typeof(ReusingTaskBuilder<>))]
     private async ValueTask<Reply> RunAloneAsync(Request request)
@@ -185,7 +185,6 @@ internal sealed class Dispatcher(RedisClient client)
                 return client.Resp.Null;
             Authorization.Require(client, request);
             Command command = CommandTable.Find(request);
-            CommandTable.RequireUpgrade(client, request);
             if (isQueued)
                 return TransactionCommands.Queue(client, command, request);
             if (client.IsOnlySubscriber && !ChannelCommands.IsForSubscribers(request))

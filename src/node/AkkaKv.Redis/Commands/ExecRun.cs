@@ -22,8 +22,7 @@ internal sealed class ExecRun(RedisClient client, IReadOnlyList<UsedKey> keys, I
     public async ValueTask<Reply> RunAsync()
     {
         bool isLarge = commands.Count > TransactionLimits.RoundCommandsMax;
-        bool hasRounds = client.Node.Commands.UsesLog
-            && (!commands.All(IsOnOneKey) || keys.Any(static used => used.Watched is not null));
+        bool hasRounds = !commands.All(IsOnOneKey) || keys.Any(static used => used.Watched is not null);
         var attempts = new Attempts(client, keys.Select(static used => used.Key))
         {
             OnlyReads = commands.All(static queued => queued.Command is KeyCommand { Writes: false }),

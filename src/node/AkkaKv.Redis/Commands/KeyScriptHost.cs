@@ -9,7 +9,7 @@ using Microsoft.AspNetCore.Connections;
 
 namespace AkkaKv.Redis.Commands;
 
-/// <summary>Runs scripts on one key for the primaries of this node, within their handlers. See ADR 134.</summary>
+/// <summary>Runs scripts on one key for the leaders of this node, within their handlers. See ADR 134.</summary>
 /// <remarks>
 /// It declines all that is unusual: another key, a message, a missing permission, a long run. The transaction that follows then gives
 /// the reply, the audit entry and the limits that such a script gets.
@@ -43,7 +43,7 @@ internal sealed class KeyScriptHost(RedisNode node)
 
     private static ValueTask<Reply> Call(RedisClient client, byte[] key, Request request, RespVersion resp, KeyScriptCall call)
     {
-        if (ScriptCalls.Allows(client, request) is not true || CommandTable.AwaitsUpgrade(client, request))
+        if (ScriptCalls.Allows(client, request) is not true)
             throw RedisException.NeedsTransaction;
         return CommandTable.Find(request) switch
         {

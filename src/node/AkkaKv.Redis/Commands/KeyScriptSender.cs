@@ -9,7 +9,7 @@ using AkkaKv.Serving;
 
 namespace AkkaKv.Redis.Commands;
 
-/// <summary>Sends a script on one key to its primary as one ordered operation, which needs no transaction. See ADR 134.</summary>
+/// <summary>Sends a script on one key to its leader as one ordered operation, which needs no transaction. See ADR 134.</summary>
 internal static class KeyScriptSender
 {
     // A larger operation would take those that travel with it to the connection for large messages.

@@ -32,7 +32,6 @@ internal static class MultiKeyCommands
         return new Attempts(client, keys)
         {
             OnlyReads = !command.Writes,
-            IsBlind = isBlind,
             HasRounds = !isBlind,
             Writes = isBlind && isSmall ? SplitCommands.StepsOf(command, request, client.Bucket, client.Resp) : null,
             Program = (ProgramKind.Command, [request]),
@@ -63,7 +62,7 @@ internal static class MultiKeyCommands
         new(name, arity, run) { Keys = keys, Writes = true, JoinsTransaction = true };
 
     private static Attempts AttemptsOf(RedisClient client, Request request, IEnumerable<EntryKey> keys) =>
-        new(client, keys) { HasRounds = true, Program = client.Node.Commands.UsesLog ? (ProgramKind.Command, [request]) : null };
+        new(client, keys) { HasRounds = true, Program = (ProgramKind.Command, [request]) };
 
     private static async ValueTask<Reply> RenameAsync(RedisClient client, Request request)
     {

@@ -95,12 +95,12 @@ internal static class ScanCommands
 
     // The commit shows that the range was held throughout the listing.
     private static ValueTask<Reply> InTransactionAsync(RedisClient client, Func<bool, ValueTask<Reply>> list) =>
-        client.Running is null && client.Node.Commands.UsesLog
+        client.Running is null
             ? new Attempts(client, keys: []) { OnlyReads = true }.RunAsync(_ => list(true))
             : list(false);
 
     private static ValueTask HoldRangeAsync(RedisClient client, byte[] prefix, bool isOnlyStep) =>
-        client.Running is { UsesLog: true } running ? running.HoldRangeAsync(client.Bucket, prefix, isOnlyStep) : default;
+        client.Running is { } running ? running.HoldRangeAsync(client.Bucket, prefix, isOnlyStep) : default;
 
     // A listing comes from the index, which does not have the writes of the running transaction.
     private static ValueTask<Dictionary<EntryKey, string>> TypesOfUsedAsync(RedisClient client, byte[]? pattern) =>

@@ -80,7 +80,6 @@ internal sealed class ScriptCalls(RedisClient client, LockAccess locks, bool isR
             return "ERR Unknown Redis command called from script";
         if (!command.Fits(request))
             return "ERR Wrong number of args calling Redis command from script";
-        CommandTable.RequireUpgrade(client, request);
         if (!IsForScripts(command))
             return "ERR This Redis command is not allowed from script";
         if (isReadOnly && (command.Writes || command.Name is "publish" or "spublish"))

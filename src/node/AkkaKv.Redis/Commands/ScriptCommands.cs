@@ -23,8 +23,6 @@ internal static class ScriptCommands
     public static async ValueTask<List<EntryKey>> LikelyKeysAsync(RedisClient client, Request request) =>
         LikelyKeysOf(client, await ScriptOfAsync(client.Node.Scripts, request), KeysOf(request));
 
-    public static bool MayWriteOneKey(Request request) => request is { Name: "eval" or "evalsha", Parts: [_, _, [(byte)'1'], ..] };
-
     private static NodeCommand Of(string name) => new(name, -3, EvaluateAsync) { FindKeys = KeysOf, JoinsTransaction = true };
 
     private static byte[][] KeysOf(Request request) => request.Integer(2) switch
@@ -94,7 +92,7 @@ internal static class ScriptCommands
         ? await scripts.CompileAsync(request[1])
         : await scripts.FindAsync(request.Keyword(1)) ?? throw new RedisException("NOSCRIPT No matching script. Please use EVAL.");
 
-    // Each node has a forecast of its own. They all begin with the same key, so that the calls meet at its primary.
+    // Each node has a forecast of its own. They all begin with the same key, so that the calls meet at its leader.
     private static List<EntryKey> LikelyKeysOf(RedisClient client, Script script, byte[][] declared)
     {
         var keys = new List<EntryKey>(declared.Length);
@@ -111,7 +109,7 @@ internal static class ScriptCommands
 
     // A script runs at the leader of its first key, where a command takes no round trip. Its hash serves as that key if it has none.
     private static List<EntryKey> FirstKeysOf(RedisClient client, Script script, byte[][] declared) =>
-        declared is [] && client.Node.Commands.UsesLog && script.MayFindKeys
+        declared is [] && script.MayFindKeys
             ? [EntryKey.FromText(client.Bucket, script.Sha)]
             : LikelyKeysOf(client, script, declared);
 

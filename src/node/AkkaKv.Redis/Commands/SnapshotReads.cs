@@ -21,7 +21,7 @@ internal static class SnapshotReads
     // The places of the gate bound the memory of the values, each of which is small.
     private const int KeysPerPlace = 16;
 
-    // A primary would go through a larger value, and then drop its dump as too large for this path.
+    // A leader would go through a larger value, and then drop its dump as too large for this path.
     private const int DumpedBytesMax = 256 << 10;
 
     /// <summary>Runs a command that only reads, and is no part of a transaction. Under contention it becomes one.</summary>

@@ -20,7 +20,7 @@ internal sealed class KeyTransaction(ICommandTransaction core, AttemptOptions op
     // A reply ends on an event loop. More work would delay its other clients.
     private const int InlineStepsMax = 64;
 
-    // A primary looks up the members of such a set within some milliseconds.
+    // A leader looks up the members of such a set within some milliseconds.
     private const int SmallSetBytesMax = 256 << 10;
 
     // Values up to this size are copied in one step.
@@ -50,9 +50,6 @@ internal sealed class KeyTransaction(ICommandTransaction core, AttemptOptions op
     /// <summary>Gets the key of each command.</summary>
     public required HashSet<EntryKey> Used { get; init; }
 
-    /// <inheritdoc cref="ICommandStore.UsesLog"/>
-    public bool UsesLog { get; init; }
-
     /// <summary>Counts the replies of its rounds.</summary>
     public required RequestGate Gate { get; init; }
 
@@ -62,8 +59,7 @@ internal sealed class KeyTransaction(ICommandTransaction core, AttemptOptions op
     public bool UsesPieces => options.UsesPieces;
 
     /// <summary>False when a listing could miss an earlier transaction, or wait for one behind the holds of this one.</summary>
-    /// <remarks>A repeated attempt gets a key only after the intent of its predecessor is applied.</remarks>
-    public bool MayList => !core.IsShared && (UsesLog || options.IsRepeated || !_hasBegun);
+    public bool MayList => !core.IsShared;
 
     /// <summary>Its way to collections of any size.</summary>
     public LargeCollections Large => new(this);
@@ -122,7 +118,7 @@ internal sealed class KeyTransaction(ICommandTransaction core, AttemptOptions op
             throw Fail(RedisException.Of(RequestErrors.ObjectTooLarge(replyBytes, options.ReplyBytesMax)));
     }
 
-    /// <summary>A value as a key on which commands run as at its primary.</summary>
+    /// <summary>A value as a key on which commands run as at its leader.</summary>
     public KeyState StateOf(StoredValue? value) => new(value, Now, valueBytesMax) { HasLargeStructures = true, Draw = Random.Shared.Next };
 
     /// <summary>Runs commands: those of one key in their order, and those of different keys concurrently.</summary>
@@ -137,7 +133,7 @@ internal sealed class KeyTransaction(ICommandTransaction core, AttemptOptions op
         return replies[0];
     }
 
-    /// <summary>Runs commands as they are. A primary may then refuse those that need pieces.</summary>
+    /// <summary>Runs commands as they are. A leader may then refuse those that need pieces.</summary>
     public ValueTask<Reply[]> SendAsync(IReadOnlyList<KeyStep> steps)
     {
         if (AbsentKeys.AreAmong(steps))
@@ -246,7 +242,7 @@ internal sealed class KeyTransaction(ICommandTransaction core, AttemptOptions op
 
     private async ValueTask<Reply[]> SendRoundsAsync(IReadOnlyList<KeyStep> steps)
     {
-        // Its primaries would refuse it only after seconds of work.
+        // Its leaders would refuse it only after seconds of work.
         Used.UnionWith(steps.Select(static step => step.Key));
         if (Used.Count > Limits.Keys)
             throw Fail(RedisException.Of(Limits.TooManyKeys()));

@@ -39,7 +39,7 @@ internal sealed class LargeKeys(Func<IReadOnlyList<KeyStep>, ValueTask<Reply[]>>
     private static EntryKey ObjectOf(EntryKey key) =>
         StrongNames.IsStrong(key.Bucket) ? key with { Name = StrongNames.RegisterOf(key.Name.Span).ToArray() } : key;
 
-    // A primary would have to try the intent of so many changes in one step.
+    // A leader would have to try the intent of so many changes in one step.
     private void Count(KeyStep step)
     {
         if (KeyCommand.ByName.GetValueOrDefault(step.Request.Name) is not { Writes: true, IsInternal: false })

@@ -6,7 +6,7 @@ using AkkaKv.Serving.Budget;
 
 namespace AkkaKv.Redis.Execution;
 
-/// <summary>Runs reads on this node, and changes on the primary of their key.</summary>
+/// <summary>Runs reads on this node, and changes on the leader of their key.</summary>
 internal sealed class OperationRunner(KeyStore store, ICommandStore commands, RequestGate gate)
 {
     public const int UncountedReplyBytesMax = 1 << 10;

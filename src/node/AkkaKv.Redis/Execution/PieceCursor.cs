@@ -20,7 +20,7 @@ internal sealed class PieceCursor(KeyTransaction transaction, EntryKey key, int 
     /// <summary>The latest piece, without the members that were taken; null before the first read, and for an absent key.</summary>
     public Piece? Current { get; private set; }
 
-    /// <summary>The primary has members that were not read yet.</summary>
+    /// <summary>The leader has members that were not read yet.</summary>
     public bool HasUnread => _next < _end;
 
     /// <summary>Reads the next piece, unless members are left.</summary>

@@ -111,7 +111,7 @@ internal sealed class Pipeline(
     {
         long held = 0;
 
-        // No later command has overtaken these, so they can wait for a primary again.
+        // No later command has overtaken these, so they can wait for a leader again.
         while (count > 0 && _run[count - 1].Error is { } last
             && commands.Repeats(last, tries: 1, _settings.Bucket, _settings.Options))
             count--;

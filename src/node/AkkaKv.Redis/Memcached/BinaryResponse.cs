@@ -84,7 +84,7 @@ internal static class BinaryResponse
         return request.Header.Response(BinaryStatus.Success, value, version, request.Command.ReturnsKey ? request.Key : [], flags);
     }
 
-    // HD version flags. A primary of the previous release leaves out both.
+    // HD version flags.
     private static Reply OfTouch(BinaryHeader header, string[] fields) => fields is [_, var version, var flags]
         ? header.Response(BinaryStatus.Success, default, ulong.Parse(version, provider: null), [], uint.Parse(flags, provider: null))
         : header.Response(BinaryStatus.Success, default, cas: 0, [], flags: 0);

@@ -1,12 +1,12 @@
 namespace AkkaKv.Redis.Scripting;
 
-/// <summary>Spares a script that needs a transaction the round trip in which its key's primary finds that out.</summary>
+/// <summary>Spares a script that needs a transaction the round trip in which its key's leader finds that out.</summary>
 /// <remarks>Concurrent calls may lose an update. That costs only time.</remarks>
 internal sealed class DeclineBackoff
 {
     private const int SkippedMax = 1023;
 
-    // A single decline skips nothing: the primary may only have lacked the script, or its thread may have paused.
+    // A single decline skips nothing: the leader may only have lacked the script, or its thread may have paused.
     private int _nextSkipped;
     private int _skipped;
 

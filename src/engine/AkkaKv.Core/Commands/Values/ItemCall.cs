@@ -27,7 +27,7 @@ internal sealed class ItemCall(KeyState key, Request request)
     /// <summary>Whether the client expects another version.</summary>
     public bool HasOtherCas => Flags.Number<ulong>('C') is { } expected && expected != Item?.Cas;
 
-    /// <summary>Versions of an item grow. The time and the random part tell them from those of a deleted item or another primary.</summary>
+    /// <summary>Versions of an item grow. The time and the random part tell them from those of a deleted item or another leader.</summary>
     /// <remarks>With the flag E the client chooses any version. The next one then starts again if it could overflow.</remarks>
     public ulong NextCas => Flags.Number<ulong>('E')
         ?? (Math.Max(Item is { Cas: <= long.MaxValue } ? Item.Cas + 1 : 1, (ulong)key.Now << RandomBits) + (ulong)request.Integer(3));

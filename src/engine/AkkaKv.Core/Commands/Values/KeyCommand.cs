@@ -29,7 +29,7 @@ internal sealed record KeyCommand(string Name, int Arity, Func<KeyState, Request
         WalkSteps.All, ScriptStep.All,
     }.SelectMany(static group => group).ToFrozenDictionary(static command => command.Name, StringComparer.Ordinal);
 
-    /// <summary>Takes the place of <see cref="Run"/>. It runs on the primary of its first key.</summary>
+    /// <summary>Takes the place of <see cref="Run"/>. It runs on the leader of its first key.</summary>
     public Func<KeyLookup, Request, Reply>? RunOnAll { get; private init; }
 
     /// <summary>Makes one reply from those of several keys.</summary>
@@ -41,7 +41,7 @@ internal sealed record KeyCommand(string Name, int Arity, Func<KeyState, Request
     /// <summary>True for a request whose effect and reply do not depend on the key's value.</summary>
     public Func<Request, bool> Overwrites { get; init; } = static _ => false;
 
-    /// <summary>For a pop from one of several keys: a request for each, so that the primary of that key runs it.</summary>
+    /// <summary>For a pop from one of several keys: a request for each, so that the leader of that key runs it.</summary>
     public Func<Request, IEnumerable<Request>>? Attempts { get; init; }
 
     /// <summary>The position of the seconds for which the command waits for an element; -1 for the last, 0 when it never waits.</summary>

@@ -32,7 +32,7 @@ internal sealed class KeyState(StoredValue? read, long now, int valueBytesMax)
     /// <summary>The key counts as absent, but the store has an empty collection, which a delete removes.</summary>
     public bool HasRemains { get; set; }
 
-    /// <summary>All commands on the key pass its primary, so a member that is added again needs no write to survive a removal.</summary>
+    /// <summary>All commands on the key pass its leader, so a member that is added again needs no write to survive a removal.</summary>
     public bool IsOrdered { get; set; }
 
     /// <summary>Draws a number below its argument.</summary>

@@ -41,7 +41,7 @@ internal static class NumberCommands
             throw RedisException.NotInteger;
         number = Add(number, amount);
 
-        // A number that SET has written stays a string: if two primaries turned it into a counter, it would count twice.
+        // A number that SET has written stays a string: if two leaders turned it into a counter, it would count twice.
         if (key.Value?.Counter is { } counter)
             key.Set(StoredValue.Of(counter.CountedTo(number), key.Value.ExpiresAt));
         else if (key.Value is null)

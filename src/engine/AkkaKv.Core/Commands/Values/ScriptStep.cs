@@ -2,7 +2,7 @@ using AkkaKv.Commands.Protocol;
 
 namespace AkkaKv.Commands.Values;
 
-/// <summary>The internal command that carries a script on one key to its primary. See ADR 134.</summary>
+/// <summary>The internal command that carries a script on one key to its leader. See ADR 134.</summary>
 /// <remarks>Its reply is a string with the script's reply, or null when the script needs a transaction.</remarks>
 internal static class ScriptStep
 {
@@ -10,7 +10,7 @@ internal static class ScriptStep
 
     private static readonly byte[] NameBytes = "kv.eval"u8.ToArray();
 
-    /// <summary>By itself it declines. Only a primary with an interpreter runs the script.</summary>
+    /// <summary>By itself it declines. Only a leader with an interpreter runs the script.</summary>
     public static KeyCommand[] All => [KeyCommand.Write(Name, 3, static (_, _) => Declined) with { IsInternal = true }];
 
     public static Reply Declined => default(RespVersion).Null;

@@ -29,7 +29,7 @@ internal static class SetCommands
         return Walk.Show(key, set, (0, set.Count), (key.Resp.IsThree ? '~' : '*', 1), static (output, name, _) => output.Bulk(name));
     }
 
-    // Without a primary, a member that exists is written again, so that it survives a concurrent removal.
+    // Without a leader, a member that exists is written again, so that it survives a concurrent removal.
     private static int Add(KeyState key, ReadOnlySpan<byte[]> names)
     {
         Collection set = SetOf(key);

@@ -51,7 +51,7 @@ internal static class StringCommands
         Compares(set) || Array.FindIndex(set.Parts, 3, static one => Ascii.EqualsIgnoreCase(one, "get"u8)) > 0;
 
     /// <summary>Whether a SET has IFEQ, IFNE, IFDEQ or IFDNE. No other option begins with an I.</summary>
-    public static bool Compares(Request set) =>
+    private static bool Compares(Request set) =>
         set.Count > 4 && Array.FindIndex(set.Parts, 3, static one => one is [(byte)'i' or (byte)'I', (byte)'f' or (byte)'F', ..]) > 0;
 
     private static KeyCommand SetWithExpiry(string name, string unit) => KeyCommand.Write(name, 4, (key, request) =>

@@ -7,7 +7,7 @@ namespace AkkaKv.Commands.Values;
 /// <summary>The internal commands by which a transaction reads a key as a whole.</summary>
 internal static class TransactionSteps
 {
-    /// <summary>The bound of a dump on which a script runs its commands ahead of the primary.</summary>
+    /// <summary>The bound of a dump on which a script runs its commands ahead of the leader.</summary>
     public const int CopyBytesMax = 1 << 10;
 
     /// <summary>Its reply changes with each write of the key, and at its expiry. Only a transaction runs it.</summary>
@@ -35,7 +35,7 @@ internal static class TransactionSteps
 
     public static bool AsksForCopy(Request request) => request.Name == DumpName && request.Integer(2) == CopyBytesMax;
 
-    /// <summary>The value in a dump, and the time at its primary.</summary>
+    /// <summary>The value in a dump, and the time at its leader.</summary>
     public static (StoredValue? Value, long Now) Load(Reply dump)
     {
         Request parts = RequestParser.ReadAll(dump.Bytes) is [{ Count: 1 or 4 } only] ? only : throw RedisException.OtherRelease;
@@ -45,7 +45,7 @@ internal static class TransactionSteps
         return (StoredValue.Of(parts[1], type, parts.Integer(3) is not 0 and var end ? end : null), parts.Integer(0));
     }
 
-    /// <summary>A dump as a key on which commands run as at its primary.</summary>
+    /// <summary>A dump as a key on which commands run as at its leader.</summary>
     public static KeyState StateOf(Reply dump, int valueBytesMax, Func<int, int> draw)
     {
         (StoredValue? value, long now) = Load(dump);

@@ -16,7 +16,7 @@ internal sealed class WalkWindow(int skipped)
 internal delegate void MemberWriter(RespWriter output, ReadOnlySpan<byte> name, ReadOnlySpan<byte> value);
 
 /// <summary>The members that a command lists or searches in one turn of an event loop. See ADR 113.</summary>
-/// <remarks>A primary refuses to go further. The client's node then runs the command once for each <see cref="WalkWindow"/>.</remarks>
+/// <remarks>A leader refuses to go further. The client's node then runs the command once for each <see cref="WalkWindow"/>.</remarks>
 /// <param name="Start">The lowest rank, also of a reversed walk.</param>
 internal readonly record struct Walk(int Start, int Count, IEnumerable<Member> Members)
 {

@@ -16,7 +16,7 @@ internal static class WalkSteps
         KeyCommand.Read(ShortName, -3, RunIfShort) with { IsInternal = true },
     ];
 
-    /// <summary>True for a command that a primary may refuse with <see cref="RedisException.NeedsPieces"/>.</summary>
+    /// <summary>True for a command that a leader may refuse with <see cref="RedisException.NeedsPieces"/>.</summary>
     public static bool MayBeLong(Request request) => IsListing(request) || IsSearch(request) || IsEdit(request);
 
     /// <summary>True for such a command whose reply has all that it reads, and can be streamed outside a transaction.</summary>
@@ -45,7 +45,7 @@ internal static class WalkSteps
         _ => request.Name is ['g', ..] ? GeoSearch.Is(request) : request.Name is ['s' or 'z', ..] && CombiningCommands.Has(request),
     };
 
-    /// <summary>Lets an owner refuse a long read, as a primary does.</summary>
+    /// <summary>Lets an owner refuse a long read, as a leader does.</summary>
     public static Request ShortRequest(ReadOnlyMemory<byte> key, Request read) => Request.Of(ShortName, [key.ToArray(), .. read.Parts]);
 
     /// <param name="skipped">As in <see cref="WalkWindow"/>.</param>

@@ -27,6 +27,6 @@ internal sealed record WorkLimits(int DenseBytesMax)
     /// <summary>The arguments of a write. No element takes less than a dozen bytes for each of its own.</summary>
     public int PartsMax => DenseBytesMax / 12;
 
-    /// <summary>At a primary.</summary>
+    /// <summary>At a leader.</summary>
     public static WorkLimits OfPrimary(int denseBytesMax) => new(denseBytesMax) { TrimsUnread = true, AsksForPieces = true };
 }
