@@ -3,10 +3,8 @@ using System.Diagnostics;
 using AkkaKv.Api;
 using AkkaKv.Client;
 using AkkaKv.Cluster.Tests.Processes;
-using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Ordering;
-using AkkaKv.Core.Transactions;
+using AkkaKv.Core.Leaders;
 using AkkaKv.Wire.Codec;
 using Microsoft.Extensions.DependencyInjection;
 using OpenTelemetry;
@@ -18,6 +16,7 @@ namespace AkkaKv.Server.Tests.Metrics;
 public sealed class TraceTests : IAsyncLifetime
 {
     private const string WebServer = "Microsoft.AspNetCore.Hosting.HttpRequestIn";
+    private const string ToDisk = " > route to leader > order > store write > disk sync";
 
     private static readonly PutRequest Put = new("secret value"u8.ToArray());
     private static readonly RequestOptions Strict = new(Mode: QuorumMode.Strict);
@@ -64,19 +63,18 @@ public sealed class TraceTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_strong_write_is_traced_to_the_sync_of_a_vote()
+    public async Task A_strong_write_is_traced_to_the_sync_of_its_entry()
     {
         var request = new StrongRequest("strong:s", [new StrongStep(StepKind.Put, "k"u8.ToArray()) { Value = Put.Value }]);
 
         await Wait.UntilAsync("the new nodes vote", async () => (await _client.ExecuteAsync(request)).IsSuccess);
 
-        await SpanAsync($"execute strong:s > {WebServer} > execute strong:s > propose > vote accept > store write > disk sync");
+        await SpanAsync($"execute strong:s > {WebServer} > execute strong:s{ToDisk}");
     }
 
     [Fact]
-    public async Task An_ordered_put_and_a_command_are_traced_through_the_primary_to_the_disks_of_both_owners()
+    public async Task An_ordered_put_and_a_command_are_traced_through_the_leader_to_the_disks_of_both_owners()
     {
-        const string Steps = " > route to primary > order > vote accept > store write > disk sync";
         await using ObservedCluster ordering = await ObservedCluster.StartOrderingAsync();
         using AkkaKvClient client = ordering.Connect();
 
@@ -85,8 +83,8 @@ public sealed class TraceTests : IAsyncLifetime
 
         foreach (string request in new[] { "put carts", "command " })
         {
-            await Wait.UntilAsync(request + Steps, () => _spans
-                .Where(span => PathOf(span) is var path && path.Contains(request) && path.EndsWith(Steps, StringComparison.Ordinal))
+            await Wait.UntilAsync(request + ToDisk, () => _spans
+                .Where(span => PathOf(span) is var path && path.Contains(request) && path.EndsWith(ToDisk, StringComparison.Ordinal))
                 .DistinctBy(span => span.GetTagItem("akkakv.node")).Count() == 2);
         }
     }
@@ -100,7 +98,7 @@ public sealed class TraceTests : IAsyncLifetime
         await Task.WhenAll(Enumerable.Range(0, 16).Select(async number =>
         {
             (await client.PutAsync(EntryKey.FromText($"b{number}", "k"), Put, new() { Order = WriteOrder.Replace })).Error.ShouldBeNull();
-            string path = $"put b{number} > route to primary > order > vote accept > store write > disk sync";
+            string path = $"put b{number}{ToDisk}";
             await Wait.UntilAsync(path, () => _spans.Count(span => PathOf(span).EndsWith(path, StringComparison.Ordinal)) == 2);
         }));
     }
@@ -124,25 +122,21 @@ public sealed class TraceTests : IAsyncLifetime
 
         untraced.OfType<TracedRequest>().ShouldBeEmpty();
         traced.Length.ShouldBeLessThanOrEqualTo(untraced.Length);
-        ActivityTraceId trace = traced.Cast<TracedRequest>().Single(one => one.Request is ProgramRequest).Parent.TraceId;
-        foreach (string step in new[] { "prepare", "apply" })
-        {
-            string path = $"transaction db0 > transaction db0 > step {step}";
-            await Wait.UntilAsync(path, () => CountOf(path) == keys.Length);
-            await Wait.UntilAsync("its syncs", () => CountOf($"{path} > vote accept > store write > disk sync") >= keys.Length);
-        }
+        traced.OfType<TracedRequest>().ShouldNotBeEmpty();
+        await Wait.UntilAsync("its syncs", () => _spans
+            .Where(span => PathOf(span) is var path && path.StartsWith("transaction db0", StringComparison.Ordinal)
+                && path.EndsWith(ToDisk, StringComparison.Ordinal))
+            .DistinctBy(span => span.GetTagItem("akkakv.node")).Count() == 3);
 
-        int CountOf(string path) => _spans.Count(span => span.TraceId == trace && PathOf(span) == path);
-
-        // The first runs also find routes, and open a decision record. The single writes wait until the intents are applied.
+        // The first runs also find the leaders. The single writes wait until the prepares are applied.
         async Task<Message[]> RequestsAsync()
         {
             var runs = new List<Message[]>();
             for (sent.Clear(); runs.Count < 6; sent.Clear())
             {
                 await ordering.SendAsync("redis", [.. lines, .. writes]);
-                runs.Add([.. sent.Where(one =>
-                    Unwrap(one) is ProgramRequest or StepsRequest or OrderRequest { Operation: TransactionOperation })]);
+                runs.Add([.. sent.Where(one => Unwrap(one) is LeaderRequests batch
+                    && Array.Exists(batch.Requests, request => request.Task is ProgramTask or TransactionTask))]);
             }
 
             return runs.MinBy(run => run.Length)!;
@@ -150,17 +144,17 @@ public sealed class TraceTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_transaction_on_strong_keys_is_traced_from_its_client_to_the_syncs_of_its_intents()
+    public async Task A_transaction_on_strong_keys_is_traced_from_its_client_to_the_syncs_of_its_entries()
     {
         await using ObservedCluster ordering = await ObservedCluster.StartOrderingAsync();
         using AkkaKvClient client = ordering.Connect();
         StrongStep[] puts = [.. "abcd".Select(key => new StrongStep(StepKind.Put, new[] { (byte)key }) { Value = Put.Value })];
 
-        // The first runs find the routes.
-        await Wait.UntilAsync("an intent has its spans", async () =>
-            (await client.ExecuteAsync(new StrongRequest("strong:s", puts))).IsSuccess
-            && _spans.Where(span => span.DisplayName == "disk sync").Select(PathOf).Any(path =>
-                path.StartsWith($"execute strong:s > {WebServer}", StringComparison.Ordinal) && path.Contains(" > step prepare > ")));
+        (await client.ExecuteAsync(new StrongRequest("strong:s", puts))).Error.ShouldBeNull();
+
+        await Wait.UntilAsync("an entry has its spans", () => _spans.Select(PathOf).Any(path =>
+            path.StartsWith($"execute strong:s > {WebServer}", StringComparison.Ordinal)
+            && path.EndsWith($"transaction strong:s{ToDisk}", StringComparison.Ordinal)));
     }
 
     [Fact]
