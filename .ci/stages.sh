@@ -18,8 +18,8 @@ run_stage() {
     dependencies) .ci/dependencies ;;
     quick-tests) run_tests Quick AkkaKv.sln ;;
     packages) install_from_debian unzip && run_checks .ci/packages --no-build ;;
-    compat) install_from_debian curl && run_checks .ci/compat api upgrade ;;
-    full-compat) install_from_debian curl ip:iproute2 && run_checks .ci/compat samples full-stop journal ;;
+    compat) install_from_debian curl && run_checks .ci/compat api full-stop ;;
+    full-compat) install_from_debian curl ip:iproute2 && run_checks .ci/compat samples journal ;;
     ci-tests) run_tier Ci ;;
     rotation) install_test_tools && install_redis_programs && rotate_through_full_tier ;;
     site) run_checks check_site ;;

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """The processor time of the workloads of transactions.py on five nodes, and with two event loops, beside three nodes with one loop.
 
-On three nodes with one loop, a single thread is the primary of all keys. The other shapes show what the steps between primaries cost.
+On three nodes, a single thread is the leader of all keys. The other shapes show what several leaders, or several loops, cost.
 Build the server first.
 """
 

@@ -131,7 +131,7 @@ def longest_gap(kind, system, victim, number):
 
 
 def longest_gap_of_any(ours, nodes, number):
-    """Each node is the victim in turn, so one of them is the key's primary."""
+    """Each node is the victim in turn, so one of them is the key's leader."""
     gaps = []
     for victim, node in enumerate(nodes):
         gaps.append(longest_gap(AkkaKvClient, ours, victim, number))
