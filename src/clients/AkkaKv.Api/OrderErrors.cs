@@ -49,16 +49,16 @@ internal static class OrderErrors
 
     public static KvError NotBegun() => new(
         KvErrorCode.QuorumNotReached,
-        "No primary of the key began the write in time. Nothing was changed. Retry.",
+        "No leader of the key began the write in time. Nothing was changed. Retry.",
         Retryable: true);
 
-    public static KvError NotConfirmed(string primary) => new(
+    public static KvError NotConfirmed(string leader) => new(
         KvErrorCode.QuorumNotReached,
-        $"The key's primary {primary} did not confirm that enough owners have the write. It may still take effect. Read the key before "
+        $"The key's leader {leader} did not confirm that enough owners have the write. It may still take effect. Read the key before "
         + "you write again.",
         KvOutcome.Indeterminate,
         Retryable: true,
-        Nodes: [primary]);
+        Nodes: [leader]);
 
     public static KvError Contended(int attempts) => new(
         KvErrorCode.Busy,

@@ -15,7 +15,7 @@ internal static class UpdateErrors
     ];
 
     public static KvError NeedsPrimary { get; } = Failed(
-        $"The number is a string of Redis, and only the key's primary can turn it into a counter. {Unchanged} Try again when a majority "
+        $"The number is a string of Redis, and only the key's leader can turn it into a counter. {Unchanged} Try again when a majority "
             + "of its owners is reachable.");
 
     public static KvError RedisType(int index, string path) => Failed(

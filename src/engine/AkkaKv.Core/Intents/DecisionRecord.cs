@@ -12,7 +12,7 @@ public sealed record StagedCommit(ulong Holder, long Generation);
 /// <remarks>
 /// Invariants: a sequence number gets one outcome, and may be staged before that. A coordinator uses the next number only after a commit
 /// whose intents are all applied, and a record is removed only when no intent of a commit is left. Only its coordinator creates a record,
-/// once, before any intent names it. So an intent may be applied exactly if the record says so. See ADR 103.
+/// once, before any intent names it. So an intent may be applied exactly if the record says so. See docs/internals/upgrade.md.
 /// </remarks>
 /// <param name="Keys">Those with intents of a staged or committed transaction.</param>
 public sealed record DecisionRecord(ulong Sequence, bool IsCommitted, long WrittenAtMillis, IReadOnlyList<StoreKey> Keys)
@@ -36,7 +36,7 @@ public sealed record DecisionRecord(ulong Sequence, bool IsCommitted, long Writt
     /// <summary>Its commit has promised more copies than a majority, so all owners must apply it before the record goes.</summary>
     public bool IsWide { get; init; }
 
-    /// <summary>The records that list its keys in its place. It is their root, and serves one transaction. See ADR 150.</summary>
+    /// <summary>The records that list its keys in its place. It is their root, and serves one transaction.</summary>
     public int Parts { get; init; }
 
     /// <summary>For a part: the name of its root. The part has no outcome of its own.</summary>

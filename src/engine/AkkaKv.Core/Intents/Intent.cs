@@ -4,7 +4,7 @@ using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Intents;
 
-/// <summary>The change of a transaction to one key, stored with the key until its outcome is known. See ADR 103.</summary>
+/// <summary>A transaction's change of one key, stored with the key until its outcome is known. See docs/internals/upgrade.md.</summary>
 /// <remarks>It has the commands instead of their effect, so its size does not depend on the size of a collection.</remarks>
 /// <param name="NowMillis">The wall clock for the commands.</param>
 /// <param name="Basis">See <see cref="HeldValue.Basis"/>.</param>

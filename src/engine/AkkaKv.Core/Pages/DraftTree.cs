@@ -28,7 +28,7 @@ internal sealed record DraftWanted(StoreKey Key, ulong Digest) : Message, IDraft
 /// <summary>A message about drafts for the replica of their key.</summary>
 internal interface IDraftNews;
 
-/// <summary>The entries that a key gets if a transaction of an earlier release has committed. See ADR 113.</summary>
+/// <summary>The entries that a key gets if a transaction of an earlier release has committed.</summary>
 /// <remarks>
 /// An intent names them by their digest. The places of their pages differ from node to node, so each keeps the two roots in an *anchor*:
 /// a page whose number follows from the digest. Invariant: an anchor is read only while the key's record has such an intent, because

@@ -7,7 +7,7 @@ using AkkaKv.Core.Ring;
 
 namespace AkkaKv.Core.Recovery;
 
-/// <summary>Lets the replicas of a new data directory vote, each once it has the registers of all other owners. See ADR 61.</summary>
+/// <summary>Lets the replicas of a new data directory vote, each once it has the registers of all other owners.</summary>
 /// <remarks>
 /// A new directory cannot know whether the node had another one before, so the founders of a cluster do this too. The founding waits
 /// for them, and their replicas wait for the founding. So all founders begin to vote together. See ADR 11.

@@ -8,7 +8,7 @@ namespace AkkaKv.Core.Replica;
 /// <summary>The unordered writes of a key try again.</summary>
 internal sealed record IntentWaitDue(StoreKey Key) : Message;
 
-/// <summary>Lets an unordered write wait briefly for the intent of a transaction, which may be acknowledged. See ADR 103.</summary>
+/// <summary>Lets an unordered write wait briefly for the intent of a transaction, which may be acknowledged.</summary>
 /// <remarks>
 /// Without the wait, a write that follows a transaction would be concurrent with it:
 /// 1. A client gets the reply to its MSET, and deletes one of the keys without a context.

@@ -7,7 +7,7 @@ using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Replica;
 
-/// <summary>Copies and keeps the large drafts of an earlier release's transactions at one replica. See ADR 113.</summary>
+/// <summary>Copies and keeps the large drafts of an earlier release's transactions at one replica.</summary>
 /// <remarks>
 /// Invariant: the replica stores an intent that names a draft only once that is sealed here, and keeps the draft as long as the intent.
 /// So whatever makes an intent survive, a majority, a transfer or a backup, makes its draft survive too.

@@ -11,7 +11,7 @@ internal static class DatacenterSettings
     public static IReadOnlyList<SettingDefinition> All { get; } =
     [
         new(LayoutName, null, new SettingRule(DatacenterLayout.Rule, static text => DatacenterLayout.Of(text) is not null),
-            "The replicas of each key in each datacenter of a new cluster. N is their sum, and primaries prefer the first."),
+            "The replicas of each key in each datacenter of a new cluster. N is their sum, and leaders prefer the first."),
         new("Cluster:Members:*:Datacenter", null, new SettingRule(DatacenterLayout.NameRule, DatacenterLayout.IsName),
             "Its datacenter, which contains its zone."),
         new(RepairRateName, "8388608", SettingRule.Whole(0, long.MaxValue),
