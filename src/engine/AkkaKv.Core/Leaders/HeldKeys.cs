@@ -41,6 +41,9 @@ internal sealed class LeaderTransaction(TransactionId id, long nowMillis)
     /// <summary>The newest entry that it has read; 0 for none.</summary>
     public long SeenIndex { get; set; }
 
+    /// <summary>The steps that it has run.</summary>
+    public long Steps { get; set; }
+
     /// <summary>The sum of <see cref="KeyCopy.ChangeBytes"/> over its copies.</summary>
     public long ChangeBytes { get; set; }
 
@@ -81,6 +84,8 @@ internal sealed class HeldKeys(BlockedClients blocked, RegisterRuns registers)
     public KeyCopy? Find(StoreKey key) => _byKey.Count > 0 ? _byKey.GetValueOrDefault(key) : null;
 
     public LeaderTransaction? Find(ulong transaction) => _byNumber.Count > 0 ? _byNumber.GetValueOrDefault(transaction) : null;
+
+    public bool Has(Func<LeaderTransaction, bool> matches) => _byNumber.Count > 0 && _byNumber.Values.Any(matches);
 
     /// <returns>Null when no transaction but the given one matches.</returns>
     public LeaderTransaction? FindOther(LeaderTransaction than, Predicate<LeaderTransaction> matches) =>

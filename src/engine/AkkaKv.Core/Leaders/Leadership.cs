@@ -30,6 +30,7 @@ internal sealed class Leadership
     private readonly ParkedRequests _parked;
     private readonly WaitingReplies _replies;
     private readonly FurtherOwners _further;
+    private readonly LargeTransactions _large;
     private readonly Func<IActorContext, OpenRequest, bool> _tryEnd;
 
     // A request of the next entry needs a sync at every durability.
@@ -43,7 +44,7 @@ internal sealed class Leadership
 
     // A parked request may be able to continue.
     private bool _hasNews = true;
-    private bool _couldRun;
+    private (bool CanRun, bool IsAnnounced) _observed;
 
     // An entry could not be made, so the newest state has writes that the log lacks. No further request runs.
     private bool _isBroken;
@@ -55,7 +56,7 @@ internal sealed class Leadership
         _outcomes = new Outcomes(_leader, _keys.State, Term);
         _tasks = new TaskRuns(node, group, _keys, _outcomes, ticket => node.Programs.Find(this, ticket));
         (_parked, _replies, _tryEnd) = (_keys.Parked, new WaitingReplies(node, group, member, _leader, Term), TryEnd);
-        _further = new FurtherOwners(node, group, member.Log);
+        (_further, _large) = (new FurtherOwners(node, group, member.Log), new LargeTransactions(_leader, member.Log, _keys.Holds));
     }
 
     public LogName Log => _group.Name;
@@ -90,7 +91,7 @@ internal sealed class Leadership
     public bool LacksCopies { get; private set; }
 
     public bool NeedsTicks => _parked.Count > 0 || _keys.Holds.HasTransactions || !_keys.Blocked.IsEmpty || !Prepares.IsEmpty
-        || AwaitsSync || FullRanks != 0 || (IsApplied && !IsLoaded);
+        || AwaitsSync || FullRanks != 0 || (IsApplied && !IsLoaded) || _leader.IsBusy;
 
     // The replicas have all entries of earlier terms.
     private bool IsApplied => _member.Log.Applied.Last.Index >= _leader.FirstIndex;
@@ -177,6 +178,7 @@ internal sealed class Leadership
         _keys.Holds.OnTick(check);
         _keys.Blocked.OnTick(check);
         _parked.Wound(context.Now);
+        _large.OnTick(context.Now);
         Prepares.OnTick(context);
     }
 
@@ -229,7 +231,8 @@ internal sealed class Leadership
             _keys.Clock.Load(context);
         }
 
-        (_hasNews, _couldRun) = (_hasNews || _couldRun != (CanRun || IsSealed), CanRun || IsSealed);
+        (bool, bool) state = (CanRun || IsSealed, _large.IsAnnounced);
+        (_hasNews, _observed) = (_hasNews || _observed != state, state);
     }
 
     private void Resume(IActorContext context)
@@ -272,6 +275,8 @@ internal sealed class Leadership
             return Refuse(open, refusal);
         }
 
+        if (!_large.Admits(request.Task, context.Now))
+            return false;
         _keys.State.BeginRequest();
         Full.Needed = FullRanks == 0 || _replies.Suffice(request, _reachable & ~FullRanks) ? null : _group.NamesOf(FullRanks);
         if (request.Task is ProgramTask program && _node.Programs.TryBegin(context, this, open, program))
@@ -347,6 +352,8 @@ internal sealed class Leadership
             (ReadOnlyMemory<byte> body, ReadOnlyMemory<byte>[] parts) = _keys.State.TakeBodies(context);
             long index = _leader.Propose(body, _outcomes.TakeOpen(), _needsSync, parts);
             (_syncedIndex, _needsSync) = (_needsSync ? index : _syncedIndex, false);
+            if (parts.Length > 0)
+                _large.OnParts(index);
         }
         catch (PageUnavailableException failure)
         {

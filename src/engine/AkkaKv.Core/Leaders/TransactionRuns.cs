@@ -209,6 +209,7 @@ internal sealed class TransactionRuns(GroupKeys keys, TransactionLimits limits)
         if (keys.Holds.Count > 2 * limits.Keys)
             return TransactionErrors.TooManyHolds(context.Self.Node.Name, 2 * limits.Keys);
         long replyBytes = 0;
+        transaction.Steps += task.Steps.Length;
         for (int at = 0; at < task.Steps.Length; at++)
         {
             KeyCopy copy = keys.Holds.Find(_found[at].Key) ?? keys.Holds.Take(transaction, _found[at].Key);

@@ -19,6 +19,9 @@ internal sealed class Follower(MemberState state)
 
     private Admission? _admission;
 
+    // As the leader's newest heartbeat has said.
+    private bool _isLeaderBusy;
+
     // The copy that the host is making; null for none.
     private CopySnapshot? _copy;
 
@@ -31,7 +34,10 @@ internal sealed class Follower(MemberState state)
     public int? Leader { get; private set; }
 
     /// <summary>When the leader is asked or given up; null while there is no reason for either.</summary>
-    public TimeSpan? Deadline => Leader is { } leader ? (_queriedAt ?? (Doubts(leader) ? _heardAt : null)) + state.Options.Timeout : null;
+    public TimeSpan? Deadline => Leader is not { } leader ? null
+        : _queriedAt is { } queriedAt ? queriedAt + (_isLeaderBusy ? state.Options.BusyTimeout : state.Options.Timeout)
+        : Doubts(leader) ? _heardAt + state.Options.Timeout
+        : null;
 
     /// <summary>Up to this index the log is the leader's. An entry of this term is the leader's, and so are all before it.</summary>
     public long Matched => Log.Last.IsEntry && Log.Last.Term == state.Term ? Log.Last.Index : _checked;
@@ -137,6 +143,8 @@ internal sealed class Follower(MemberState state)
     private void OnHeartbeat(Heartbeat heartbeat)
     {
         (_leaderCommit, _isAsked) = (Math.Max(_leaderCommit, heartbeat.Commit), _isAsked || heartbeat.NeedsResponse);
+        if (heartbeat.Round == _round)
+            _isLeaderBusy = heartbeat.IsBusy;
         if (heartbeat.Admission?.Incarnation == state.Responder.Incarnation)
             _admission = heartbeat.Admission;
     }

@@ -73,15 +73,21 @@ internal sealed class Leader
     /// <summary>Null while the leader waits for nothing.</summary>
     public TimeSpan? Deadline { get; private set; }
 
+    /// <summary>The host has work that may pause the members, and that a new leader would begin again. So all wait longer.</summary>
+    public bool IsBusy { get; private set; }
+
+    /// <summary>The leader gives up after waiting so long for a majority, for its disk, or for its replicas.</summary>
+    public TimeSpan Patience => IsBusy ? Options.BusyTimeout : Options.QuorumTimeout;
+
     /// <summary>The leader cannot serve. While it leads, the members that still hear it would elect no other.</summary>
     public bool MustStepDown => !HasQuorum || _state.Now >= HungDiskAt;
 
     // The followers commit without the leader's disk, but the leader cannot apply and free these entries.
-    private TimeSpan? HungDiskAt => Log.TailBytes >= Options.TailBytesMax ? _lag?.Since + Options.QuorumTimeout : null;
+    private TimeSpan? HungDiskAt => Log.TailBytes >= Options.TailBytesMax ? _lag?.Since + Patience : null;
 
     private bool HasQuorum =>
         Options.IsMajority(MaskOf(this, static (self, one) => self._state.Reaches(one.Member)
-            && !(self._state.Now - one.SilentSince >= self.Options.QuorumTimeout)
+            && !(self._state.Now - one.SilentSince >= self.Patience)
             && (!one.Responder.IsRecovering || self.AdmissionOf(one) is not null)) | Options.SelfMask);
 
     // A request that has begun may pass the bound of the tail.
@@ -125,6 +131,19 @@ internal sealed class Leader
 
     /// <summary>Has the next flush send a heartbeat to all members.</summary>
     public void BeginRound() => (_readRound, _isRoundDue) = (_replicator.Round + 1, true);
+
+    /// <returns>Once that is the <see cref="ConfirmedRound"/>, a majority has heard of the change.</returns>
+    public ulong SetBusy(bool isBusy)
+    {
+        IsBusy = isBusy;
+        BeginRound();
+
+        // The shorter patience begins now.
+        _lag = null;
+        foreach (Progress progress in _others)
+            progress.SilentSince = null;
+        return _readRound;
+    }
 
     /// <summary>The members that have stored an entry, for a reply that asks for more than a majority.</summary>
     public uint HoldersOf(long index, bool isSynced) =>
@@ -206,7 +225,7 @@ internal sealed class Leader
         if (isLate)
             _replicator.Retry(progress);
         if (isLate || _isRoundDue || progress.CommitSent < Log.Commit)
-            _replicator.SendHeartbeat(progress, needsResponse: isLate || _isRoundDue, AdmissionOf(progress));
+            _replicator.SendHeartbeat(progress, needsResponse: isLate || _isRoundDue, AdmissionOf(progress), IsBusy);
         isWaiting |= _isRoundDue;
         progress.RetryAt = !isWaiting ? null : isLate || progress.RetryAt is null ? _state.Now + Options.RetryPeriod : progress.RetryAt;
     }

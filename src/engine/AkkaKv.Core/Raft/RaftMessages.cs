@@ -18,6 +18,9 @@ internal sealed record AppendRequest(ulong Term, ulong Round, EntryId Previous, 
 internal sealed record Heartbeat(ulong Term, ulong Round, long Commit, bool NeedsResponse) : LeaderMessage(Term, Round)
 {
     public Admission? Admission { get; init; }
+
+    /// <inheritdoc cref="Leader.IsBusy"/>
+    public bool IsBusy { get; init; }
 }
 
 /// <summary>Lets one process of a recovering member count again, once it has synced the leader's log up to an index.</summary>

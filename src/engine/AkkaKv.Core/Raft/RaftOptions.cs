@@ -47,6 +47,9 @@ internal sealed record RaftOptions(int Self, int Voters, int Learners = 0)
     /// <summary>A leader steps down after this time without a majority. It is long, because a needless election costs two syncs.</summary>
     public TimeSpan QuorumTimeout => 4 * Timeout;
 
+    /// <summary>Replaces the timeouts while a leader is busy. The failure detector reports a process that hangs much sooner.</summary>
+    public TimeSpan BusyTimeout => 40 * Timeout;
+
     public bool IsMajority(uint members) => BitOperations.PopCount(members & VoterMask) >= Majority;
 
     public void Require()

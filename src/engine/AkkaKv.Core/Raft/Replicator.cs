@@ -66,9 +66,13 @@ internal sealed class Replicator(MemberState state)
             Ask(progress, new AppendRequest(state.Term, Round, progress.Sent, [], Log.Commit));
     }
 
-    public void SendHeartbeat(Progress progress, bool needsResponse, Admission? admission)
+    public void SendHeartbeat(Progress progress, bool needsResponse, Admission? admission, bool isBusy)
     {
-        var heartbeat = new Heartbeat(state.Term, Round, progress.CommitSent = Log.Commit, needsResponse) { Admission = admission };
+        var heartbeat = new Heartbeat(state.Term, Round, progress.CommitSent = Log.Commit, needsResponse)
+        {
+            Admission = admission,
+            IsBusy = isBusy,
+        };
         if (needsResponse)
             Ask(progress, heartbeat);
         else

@@ -81,7 +81,7 @@ internal sealed class HostedMember
     public bool MayHandOver => _leading is not null && (_reachable & _options.VoterMask & ~_options.SelfMask) != 0;
 
     // When a leader counts its applier as stuck; null while that has no work.
-    private TimeSpan? StuckAt => _applier.BusySince + _options.QuorumTimeout;
+    private TimeSpan? StuckAt => _applier.BusySince + (Raft.Leader?.Patience ?? _options.QuorumTimeout);
 
     public static TimeSpan? Earlier(TimeSpan? one, TimeSpan? other) => one is null || other < one ? other : one;
 

@@ -143,6 +143,7 @@ internal static class RaftMessages
         {
             writer.Number((ulong)heartbeat.Commit);
             writer.Flag(heartbeat.NeedsResponse);
+            writer.Flag(heartbeat.IsBusy);
             writer.Flag(heartbeat.Admission is not null);
             if (heartbeat.Admission is not { } admission)
                 return;
@@ -162,6 +163,7 @@ internal static class RaftMessages
             Kind.Append => UnpackAppend(ref reader, term),
             Kind.Heartbeat => new Heartbeat(term, reader.Number(), UnpackIndex(ref reader), reader.Flag())
             {
+                IsBusy = reader.Flag(),
                 Admission = reader.Flag() ? new Admission(reader.Fixed(), UnpackIndex(ref reader)) : null,
             },
             Kind.Snapshot => UnpackSnapshot(ref reader, term),
