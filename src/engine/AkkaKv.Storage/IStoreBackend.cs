@@ -10,6 +10,9 @@ internal interface IStoreBackend
     /// <summary>True when the store refuses all writes until it is reopened.</summary>
     bool IsReadOnly { get; }
 
+    /// <inheritdoc cref="IStoreReader.MayHaveLostWrites"/>
+    bool MayHaveLostWrites => false;
+
     /// <inheritdoc cref="IStoreReader.RecordsWritten"/>
     long RecordsWritten => 0;
 

@@ -21,6 +21,8 @@ internal sealed class LogBackend(
 
     public bool IsReadOnly => committer.Fault is not null;
 
+    public bool MayHaveLostWrites => log.Identity.RenewedBecause is not null;
+
     public long RecordsWritten => committer.Records;
 
     public bool TakesPatches => true;

@@ -18,6 +18,8 @@ internal sealed class SharedReader(StoreReader own, StoreReader?[] all, Func<ulo
 
     public bool IsReadOnly => own.IsReadOnly;
 
+    public bool MayHaveLostWrites => own.MayHaveLostWrites;
+
     public long RecordsWritten => own.RecordsWritten;
 
     /// <summary>It needs no gate, because reads change nothing that it uses.</summary>

@@ -44,6 +44,8 @@ internal sealed class StoreReader(
 
     public bool IsReadOnly => backend.IsReadOnly;
 
+    public bool MayHaveLostWrites => backend.MayHaveLostWrites;
+
     public long RecordsWritten => backend.RecordsWritten;
 
     public bool HasPages => index.Of(StoreSpace.Pages).Count > 0;

@@ -16,6 +16,9 @@ public interface IStoreReader : IRecordReader
     /// <summary>A write has failed, so the next opening may find records that the index lacks.</summary>
     bool IsReadOnly => false;
 
+    /// <summary>The opening has found that the directory may lack writes of the last process, as after a crash without syncs.</summary>
+    bool MayHaveLostWrites => false;
+
     /// <summary>The records that this process has appended to the log, for all event loops; 0 without a log.</summary>
     long RecordsWritten => 0;
 

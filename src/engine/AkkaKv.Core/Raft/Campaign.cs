@@ -38,6 +38,7 @@ internal sealed class Campaign(RaftOptions options, CampaignStage stage, ulong t
     // The voters that count for a majority, and those that count for unanimity.
     private uint _remembering;
     private uint _steady;
+    private uint _forgetful;
 
     /// <summary>The term that the candidate wants to lead.</summary>
     public ulong Term => term;
@@ -52,12 +53,18 @@ internal sealed class Campaign(RaftOptions options, CampaignStage stage, ulong t
     /// <summary>Most voters are recovering or dead, so they may have had an entry or a term that no other remembers.</summary>
     public bool HasLostMajority => options.Voters - BitOperations.PopCount(_remembering) > options.Voters / 2;
 
+    /// <summary>The voters that have not granted, if the majority needs a forgetful one; else none.</summary>
+    /// <remarks>They may have the only copies of acknowledged entries.</remarks>
+    public uint Awaited =>
+        Result == CampaignResult.Majority && !options.IsMajority(_remembering & ~_forgetful) ? options.VoterMask & ~_steady : 0;
+
     public ulong IncarnationOf(int voter) => _incarnations[voter];
 
     public void Grant(int voter, Responder responder)
     {
         _incarnations[voter] = responder.Incarnation;
         _remembering = responder.IsRecovering ? _remembering & ~(1u << voter) : _remembering | (1u << voter);
+        _forgetful = responder.IsForgetful ? _forgetful | (1u << voter) : _forgetful & ~(1u << voter);
         bool isSteady = stage == CampaignStage.PreVote || preVote?.IncarnationOf(voter) == responder.Incarnation;
         _steady = isSteady ? _steady | (1u << voter) : _steady & ~(1u << voter);
     }

@@ -14,7 +14,14 @@ internal sealed class Elector(MemberState state, RandomSource random)
     // A rival with a longer log campaigns in answer to each pre-vote, also if it cannot win. So a member yields only a few times.
     private const int YieldsMax = 8;
 
+    // A majority with a forgetful voter waits so many timeouts for the others. An unreachable one may only be connecting.
+    private const int UnreachableWaitTimeouts = 12;
+    private const int ReachableWaitTimeouts = 40;
+
     private int _yields;
+
+    // Since when each pre-vote has had such a majority; null for none.
+    private TimeSpan? _waitingSince;
 
     // The highest term of any voter that has responded.
     private ulong _seenTerm;
@@ -34,13 +41,21 @@ internal sealed class Elector(MemberState state, RandomSource random)
     /// <summary>For the present term; null for none. It stays open beside the next pre-vote, so the votes of slow disks count.</summary>
     public Campaign? Vote { get; private set; }
 
+    /// <summary>When the member must act without any input; null for never.</summary>
+    public TimeSpan? Deadline => WaitEnd is { } end && !(AttemptAt < end) ? end : AttemptAt;
+
     /// <summary>The time of the next attempt; null while the member reaches no voter, or waits for its disk.</summary>
-    public TimeSpan? Deadline =>
+    public TimeSpan? AttemptAt =>
         state.Output.IsStateSynced && (MayCampaign || (state.Reachable & Options.VoterMask & ~Options.SelfMask) != 0)
             ? _nextAttemptAt
             : null;
 
     private RaftOptions Options => state.Options;
+
+    // When the pre-vote wins without the voters that it awaits; null if it awaits none.
+    private TimeSpan? WaitEnd => PreVote is { Awaited: not 0 and var awaited }
+        ? _waitingSince + (Options.Timeout * ((awaited & state.Reachable) == 0 ? UnreachableWaitTimeouts : ReachableWaitTimeouts))
+        : null;
 
     // A new attempt would depose this member just when it wins.
     private bool AwaitsVotes => Vote is not null && PreVote is null;
@@ -49,7 +64,7 @@ internal sealed class Elector(MemberState state, RandomSource random)
         && (state.IsRecovering ? (~state.Reachable & Options.VoterMask) == 0 : Options.IsMajority(state.Reachable));
 
     /// <summary>The member has a leader. When it loses that one, it campaigns at once.</summary>
-    public void OnLeader() => (PreVote, Vote, _attempts, _yields, _nextAttemptAt) = (null, null, 0, 0, TimeSpan.Zero);
+    public void OnLeader() => (PreVote, Vote, _attempts, _yields, _nextAttemptAt, _waitingSince) = (null, null, 0, 0, TimeSpan.Zero, null);
 
     /// <summary>Something has changed that may let the next attempt succeed.</summary>
     public void Hurry()
@@ -97,8 +112,20 @@ internal sealed class Elector(MemberState state, RandomSource random)
         _syncingSince = state.Output.IsStateSynced ? null : _syncingSince ?? state.Now;
     }
 
+    /// <returns>The pre-vote, if it lets the member become a candidate now; else null.</returns>
+    public Campaign? WonPreVote()
+    {
+        if (PreVote is not { Result: not CampaignResult.Open })
+            return null;
+        if (PreVote.Awaited != 0)
+            _waitingSince ??= state.Now;
+        return state.Now < WaitEnd ? null : PreVote;
+    }
+
     public void BeginPreVote()
     {
+        if (PreVote is not { Awaited: not 0 })
+            _waitingSince = null;
         if (MayCampaign)
             PreVote = Begin(CampaignStage.PreVote, Math.Max(state.Term, _seenTerm) + 1, preVote: null);
         else

@@ -111,7 +111,8 @@ internal sealed class Follower(MemberState state)
     }
 
     // The leader may believe that this member has everything, because an earlier process had.
-    private bool Doubts(int leader) => Log.Commit < Math.Max(Log.Last.Index, _leaderCommit) || state.IsRecovering || !state.Reaches(leader);
+    private bool Doubts(int leader) =>
+        Log.Commit < Math.Max(Log.Last.Index, _leaderCommit) || state.Responder.NeedsAdmission || !state.Reaches(leader);
 
     private void OnAppend(int leader, AppendRequest append)
     {

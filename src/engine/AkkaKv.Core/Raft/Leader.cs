@@ -178,8 +178,8 @@ internal sealed class Leader
         // majority without that member, shows that no such rival has won, and that none can still win.
         foreach (Progress progress in _others)
         {
-            if (progress is { Responder.IsRecovering: true, AdmissionIndex: 0 })
-                progress.AdmissionIndex = Append(EntryKind.NoOp);
+            if (progress is { Responder.NeedsAdmission: true, AdmissionIndex: 0 })
+                progress.AdmissionIndex = progress.Responder.IsRecovering ? Append(EntryKind.NoOp) : Log.Last.Index;
         }
 
         if (QuorumOf(Log.Synced, static one => one.Synced) is var synced && synced >= FirstIndex)
@@ -219,7 +219,7 @@ internal sealed class Leader
     private void Flush(Progress progress)
     {
         _replicator.SendEntries(progress);
-        bool isWaiting = progress.Synced < Log.Last.Index || progress.Round < _readRound || progress.Responder.IsRecovering
+        bool isWaiting = progress.Synced < Log.Last.Index || progress.Round < _readRound || progress.Responder.NeedsAdmission
             || progress.SilentSince is not null;
         bool isLate = isWaiting && _state.Now >= progress.RetryAt;
         if (isLate)
@@ -235,7 +235,8 @@ internal sealed class Leader
     {
         (ulong incarnation, bool isRecovering) = progress.Responder;
         bool hasVoted = progress.Member < Options.Voters && _unanimous?.IncarnationOf(progress.Member) == incarnation;
-        return isRecovering && (hasVoted || Log.Commit >= progress.AdmissionIndex) ? new(incarnation, progress.AdmissionIndex) : null;
+        bool isDue = isRecovering ? hasVoted || Log.Commit >= progress.AdmissionIndex : progress.Responder.IsForgetful;
+        return isDue ? new(incarnation, progress.AdmissionIndex) : null;
     }
 
     private void ContinueTransfer()

@@ -8,6 +8,7 @@ internal sealed class MemberState
 {
     private ulong _incarnation;
     private HardState _hard;
+    private bool _isForgetful;
 
     public MemberState(RaftOptions options, StoredLog stored, ulong incarnation)
     {
@@ -15,6 +16,9 @@ internal sealed class MemberState
         (Options, _hard, _incarnation, Reachable) = (options, stored.State, incarnation, options.SelfMask);
         (Log, Requests) = (new RaftLog(stored, Output), new RequestTable(stored.Applied.Last));
         Invariant.Require(Log.Last.Term <= Term, "a term is stored before its entries", Log.Last);
+
+        // A start is synced before any entry follows it.
+        _isForgetful = stored.IsForgetful && IsVoter && Log.HasStart;
 
         // Later writes must not make the stored log look sound.
         if (IsRecovering)
@@ -42,7 +46,7 @@ internal sealed class MemberState
 
     public bool IsVoter => Options.Self < Options.Voters;
 
-    public Responder Responder => new(_incarnation, IsRecovering);
+    public Responder Responder => new(_incarnation, IsRecovering) { IsForgetful = _isForgetful };
 
     public bool Reaches(int member) => (Reachable & (1u << member)) != 0;
 
@@ -61,6 +65,7 @@ internal sealed class MemberState
 
     public void EndRecovery()
     {
+        _isForgetful = false;
         if (IsRecovering)
             Output.Save(_hard = _hard with { IsRecovering = false });
     }

@@ -43,6 +43,7 @@ internal sealed class Progress(int member, EntryId sent)
     public Responder Responder { get; private set; }
 
     /// <summary>For a recovering member: the entry that it needs to count again. It was made after its process had started.</summary>
+    /// <remarks>For one that is only forgetful: the leader's last entry at the first response of that process.</remarks>
     public long AdmissionIndex { get; set; }
 
     /// <summary>The first round since the leader last changed its plan. A rejection of an earlier one is outdated.</summary>
@@ -72,7 +73,7 @@ internal sealed class Progress(int member, EntryId sent)
         // The last process may have had entries that this one has lost.
         if (response.Responder.Incarnation != Responder.Incarnation)
             (Responder, Written, Synced, Round, AdmissionIndex) = (response.Responder, 0, 0, 0, 0);
-        Responder = response.Responder.IsRecovering ? Responder : response.Responder;
+        Responder = response.Responder.NeedsAdmission ? Responder : response.Responder;
         bool hasAdvanced = response.Written > Written || response.Synced > Synced;
         (Written, Synced) = (Math.Max(Written, response.Written), Math.Max(Synced, response.Synced));
         (Round, SilentSince) = (Math.Max(Round, response.Round), null);

@@ -8,7 +8,11 @@ internal readonly record struct HardState(ulong Term, bool IsRecovering);
 /// <summary>What the store has of a log at its opening. All of it is synced.</summary>
 /// <param name="Applied">The store's state includes at least these entries.</param>
 /// <param name="Tail">The entries after them, which may or may not be committed.</param>
-internal sealed record StoredLog(HardState State, LogPrefix Applied, IReadOnlyList<LogEntry> Tail);
+internal sealed record StoredLog(HardState State, LogPrefix Applied, IReadOnlyList<LogEntry> Tail)
+{
+    /// <summary>A power cut may have taken entries that were acknowledged without a sync. All synced ones are there.</summary>
+    public bool IsForgetful { get; init; }
+}
 
 /// <summary>Something that a member asks of its host. The host begins the effects in their order.</summary>
 internal abstract record RaftEffect;

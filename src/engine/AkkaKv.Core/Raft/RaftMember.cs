@@ -243,9 +243,9 @@ internal sealed class RaftMember
             return;
         }
 
-        if (_elector.PreVote is not { Result: not CampaignResult.Open } && _state.Now >= _elector.Deadline)
+        if (_elector.WonPreVote() is null && _state.Now >= _elector.AttemptAt)
             _elector.BeginPreVote();
-        if (_elector.PreVote is { Result: not CampaignResult.Open } preVote)
+        if (_elector.WonPreVote() is { } preVote)
             BecomeCandidate(preVote);
     }
 

@@ -23,7 +23,7 @@ internal sealed record Heartbeat(ulong Term, ulong Round, long Commit, bool Need
     public bool IsBusy { get; init; }
 }
 
-/// <summary>Lets one process of a recovering member count again, once it has synced the leader's log up to an index.</summary>
+/// <summary>Lets one process of a recovering or forgetful member count fully, once it has synced the leader's log up to an index.</summary>
 internal readonly record struct Admission(ulong Incarnation, long Index);
 
 /// <summary>The leader lacks the entries that a member needs, so that member must copy the leader's state.</summary>
@@ -35,7 +35,14 @@ internal sealed record TimeoutNow(ulong Term, ulong Round) : LeaderMessage(Term,
 /// <summary>The process that sends a response.</summary>
 /// <param name="Incarnation">Drawn at each start, and never 0.</param>
 /// <param name="IsRecovering">See <see cref="HardState"/>.</param>
-internal readonly record struct Responder(ulong Incarnation, bool IsRecovering);
+internal readonly record struct Responder(ulong Incarnation, bool IsRecovering)
+{
+    /// <inheritdoc cref="StoredLog.IsForgetful"/>
+    public bool IsForgetful { get; init; }
+
+    /// <summary>It waits for an <see cref="Admission"/>.</summary>
+    public bool NeedsAdmission => IsRecovering || IsForgetful;
+}
 
 /// <summary>The state of a follower, in response to any <see cref="LeaderMessage"/>.</summary>
 /// <param name="Round">That of a rejected request, and else the highest that the follower has received in this term.</param>

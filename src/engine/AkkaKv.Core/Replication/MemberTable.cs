@@ -106,6 +106,7 @@ internal sealed class MemberTable(OwnMembers own)
     private HostedMember Open(IActorContext context, MemberServices node, Group group, GroupMap? before)
     {
         (DurableLog records, StoredLog stored) = node.Store.Open(group.Name);
+        stored = stored with { IsForgetful = context.Store.MayHaveLostWrites };
         var member = new HostedMember(context, node, group, records, stored) { Published = own };
         All.Add(member);
         _byName.Add(group.Name, member);

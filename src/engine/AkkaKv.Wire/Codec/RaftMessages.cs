@@ -237,11 +237,12 @@ internal static class RaftMessages
     {
         writer.Fixed(responder.Incarnation);
         writer.Flag(responder.IsRecovering);
+        writer.Flag(responder.IsForgetful);
     }
 
     private static Responder UnpackResponder(ref PackedReader reader)
     {
-        var responder = new Responder(reader.Fixed(), reader.Flag());
+        var responder = new Responder(reader.Fixed(), reader.Flag()) { IsForgetful = reader.Flag() };
         Fields.Require(responder.Incarnation != 0, "an incarnation is not 0", responder);
         return responder;
     }
