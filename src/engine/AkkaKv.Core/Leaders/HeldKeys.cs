@@ -44,6 +44,12 @@ internal sealed class LeaderTransaction(TransactionId id, long nowMillis)
     /// <summary>The steps that it has run.</summary>
     public long Steps { get; set; }
 
+    /// <summary>Its commit, and the garbage collections beside its copies, may pause the node for seconds.</summary>
+    public bool IsLarge => Steps >= LargeTransactions.StepsMin || ChangeBytes + FilledBytes >= LargeTransactions.BytesMin;
+
+    /// <summary>The first copies that its commit has encoded ahead, and whether it has done a slice of them since the last tick.</summary>
+    public (int Copies, bool IsResting) Ahead { get; set; }
+
     /// <summary>The sum of <see cref="KeyCopy.ChangeBytes"/> over its copies.</summary>
     public long ChangeBytes { get; set; }
 
@@ -78,14 +84,14 @@ internal sealed class HeldKeys(BlockedClients blocked, RegisterRuns registers)
 
     public bool HasTransactions => _byNumber.Count > 0;
 
+    public bool HasLarge => HasTransactions && _byNumber.Values.Any(static one => one.IsLarge);
+
     /// <summary>Holds have ended since the leader last reset this.</summary>
     public bool HasNews { get; set; }
 
     public KeyCopy? Find(StoreKey key) => _byKey.Count > 0 ? _byKey.GetValueOrDefault(key) : null;
 
     public LeaderTransaction? Find(ulong transaction) => _byNumber.Count > 0 ? _byNumber.GetValueOrDefault(transaction) : null;
-
-    public bool Has(Func<LeaderTransaction, bool> matches) => _byNumber.Count > 0 && _byNumber.Values.Any(matches);
 
     /// <returns>Null when no transaction but the given one matches.</returns>
     public LeaderTransaction? FindOther(LeaderTransaction than, Predicate<LeaderTransaction> matches) =>
@@ -132,7 +138,8 @@ internal sealed class HeldKeys(BlockedClients blocked, RegisterRuns registers)
         for (int at = _byNumber.Count - 1; at >= 0; at--)
         {
             LeaderTransaction one = _byNumber.GetAt(at).Value;
-            if (check.IsGone(one.Id, one.LeaseEnd))
+            one.Ahead = one.Ahead with { IsResting = false };
+            if (check.IsGone(one.Id, one.IsLarge ? one.LeaseEnd + LargeTransactions.LeaseMargin : one.LeaseEnd))
                 Release(one.Id.Number);
         }
     }

@@ -27,6 +27,9 @@ internal abstract class KeyCopy(StoreKey key, LeaderTransaction owner)
     /// <summary>Describes the last write; null without a change.</summary>
     public OperationResult? Written { get; protected set; }
 
+    /// <summary>A version and its write, which a large commit has encoded ahead; null for none.</summary>
+    public (KeyVersion Version, KeyWrite Write)? Encoded { get; set; }
+
     /// <summary>The bytes of the commands that have changed it.</summary>
     public long ChangeBytes
     {

@@ -5,14 +5,19 @@ namespace AkkaKv.Core.Leaders;
 
 /// <summary>Keeps a leader <see cref="Leader.IsBusy"/> while it has a large transaction.</summary>
 /// <remarks>
-/// Its commit, and the garbage collections beside its copies, pause a node for longer than the election timeout. Holds end with their
-/// term, so each attempt would depose its own leader.
+/// Such a transaction pauses a node for longer than the election timeout. Holds end with their term, so each attempt would depose its
+/// own leader, and fail.
 /// </remarks>
 internal sealed class LargeTransactions(Leader leader, RaftLog log, HeldKeys holds)
 {
-    // Smaller transactions pause a node for some milliseconds.
-    private const int StepsMin = TransactionLimits.RoundCommandsMax;
-    private const long BytesMin = 16 << 20;
+    /// <summary>Transactions with fewer steps and bytes pause a node for some milliseconds.</summary>
+    public const int StepsMin = TransactionLimits.RoundCommandsMax;
+
+    /// <inheritdoc cref="StepsMin"/>
+    public const long BytesMin = 16 << 20;
+
+    /// <summary>The holds of a large transaction last so much longer, because its coordinator pauses too.</summary>
+    public static readonly TimeSpan LeaseMargin = 2 * RenewTask.Lease;
 
     // The reply and the followers' applying come after the end, and so may the client's next transaction.
     private static readonly TimeSpan Linger = TimeSpan.FromSeconds(1);
@@ -31,7 +36,7 @@ internal sealed class LargeTransactions(Leader leader, RaftLog log, HeldKeys hol
     public bool Admits(LeaderTask task, TimeSpan now)
     {
         bool isLarge = task is ExecuteTask or TransactionTask && ((StepsTask)task).Steps.Length >= StepsMin;
-        if (!isLarge && !(task is CommitTask commit && holds.Find(commit.Transaction.Number) is { } held && IsLarge(held)))
+        if (!isLarge && !(task is CommitTask commit && holds.Find(commit.Transaction.Number) is { IsLarge: true }))
             return true;
         Note(now);
         return IsAnnounced;
@@ -42,14 +47,11 @@ internal sealed class LargeTransactions(Leader leader, RaftLog log, HeldKeys hol
 
     public void OnTick(TimeSpan now)
     {
-        if (holds.Has(IsLarge) || (leader.IsBusy && log.Applied.Last.Index < _lastIndex))
+        if (holds.HasLarge || (leader.IsBusy && log.Applied.Last.Index < _lastIndex))
             Note(now);
         else if (leader.IsBusy && now - _seenAt >= Linger)
             leader.SetBusy(false);
     }
-
-    private static bool IsLarge(LeaderTransaction transaction) =>
-        transaction.Steps >= StepsMin || transaction.ChangeBytes + transaction.FilledBytes >= BytesMin;
 
     private void Note(TimeSpan now)
     {

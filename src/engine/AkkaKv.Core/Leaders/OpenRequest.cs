@@ -21,8 +21,8 @@ internal sealed class OpenRequest(LeaderRequest request, Address replyTo, TimeSp
 
     public TimeSpan ArrivedAt => arrivedAt;
 
-    /// <summary>It does not begin after this time.</summary>
-    public TimeSpan Deadline => arrivedAt + request.TimeLeft;
+    /// <summary>It does not begin after this time. Each slice of a large commit prolongs it.</summary>
+    public TimeSpan Deadline { get; set; } = arrivedAt + request.TimeLeft;
 
     /// <summary>The transaction for whose hold it waits; null for none. Trying again is useless while that lasts.</summary>
     public LeaderTransaction? Blocker { get; set; }

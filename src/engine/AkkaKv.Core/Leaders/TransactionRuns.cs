@@ -17,6 +17,9 @@ internal sealed class TransactionRuns(GroupKeys keys, TransactionLimits limits)
     // Larger changes take several entries.
     private const long EntryBytesMax = 4 << 20;
 
+    // A commit encodes the changes of so many keys between two ticks. That takes up to 0.2 s.
+    private const int SliceKeys = 4096;
+
     private readonly long _writtenBytesMax = limits.WrittenBytesMaxOf(keys.Registers.ValueBytesMax);
 
     // The change of one key is not divided, and must fit a message.
@@ -63,6 +66,17 @@ internal sealed class TransactionRuns(GroupKeys keys, TransactionLimits limits)
         }
 
         transaction?.LeaseEnd = context.Now + RenewTask.Lease;
+
+        // A prepare must not wait, because the groups that have prepared would soon end its holds.
+        if (task is CommitTask { Aborts: false, Participants: [] } && transaction is { Ahead: var ahead }
+            && transaction.Copies.Count - ahead.Copies > SliceKeys)
+        {
+            if (ahead.IsResting || EncodeSlice(context, request!, transaction) is not { } refusal)
+                return null;
+            End(transaction);
+            return (KvResult<LeaderTransaction>)refusal;
+        }
+
         if (!TryFind(context, request, task, transaction))
             return null;
         transaction ??= new LeaderTransaction(task.Transaction, keys.Clock.NowMillis(context));
@@ -115,7 +129,9 @@ internal sealed class TransactionRuns(GroupKeys keys, TransactionLimits limits)
     /// <exception cref="PageUnavailableException">The transaction must abort.</exception>
     public IEnumerable<KeyWrite> WritesOf(IActorContext context, LeaderTransaction transaction) => transaction.LargeWrites
         ?? transaction.Copies.Where(static copy => copy.Written is not null)
-            .Select(copy => keys.State.Encode(context, copy.Key, copy.Start!, copy.Version!));
+            .Select(copy => copy.Encoded is var (version, write) && version == copy.Version
+                ? write
+                : keys.State.Encode(context, copy.Key, copy.Start!, copy.Version!));
 
     /// <summary>Ends the holds. The reply waits for all that the transaction has read, because an error may show that too.</summary>
     public void End(LeaderTransaction transaction)
@@ -236,6 +252,35 @@ internal sealed class TransactionRuns(GroupKeys keys, TransactionLimits limits)
             if (_found[step].Start is { } start && copy.NeedsStart)
                 copy.Begin(context, start, _found[step].FirstVersion);
             return operation is CommandOperation command ? copy.Run(context, keys.Runner, command) : OperationResult.Nothing;
+        }
+        catch (PageUnavailableException failure)
+        {
+            PageStore.Report(context, failure);
+            return TransactionErrors.Conflict;
+        }
+    }
+
+    // All keys within one handler would silence the node for so long that the others take it for dead.
+    private KvError? EncodeSlice(IActorContext context, OpenRequest request, LeaderTransaction transaction)
+    {
+        int first = transaction.Ahead.Copies;
+        transaction.Ahead = (first + SliceKeys, IsResting: true);
+        if (request.Deadline < transaction.LeaseEnd)
+            request.Deadline = transaction.LeaseEnd;
+        try
+        {
+            foreach (KeyCopy copy in CollectionsMarshal.AsSpan(transaction.Copies).Slice(first, SliceKeys))
+            {
+                if (copy.Flush(context, keys.Runner) is { } refusal)
+                    return refusal;
+
+                // Whether a long string may travel as an edit depends on the time.
+                if (copy.Written is not null && keys.State.Encode(context, copy.Key, copy.Start!, copy.Version!) is var write
+                    && write.Object.Span is not [KeptPayload.Format, ..])
+                    copy.Encoded = (copy.Version!, write);
+            }
+
+            return null;
         }
         catch (PageUnavailableException failure)
         {

@@ -16,11 +16,15 @@ internal sealed class GroupParts(LeaderCalls calls, TransactionId id, Transactio
 {
     private const int NoPosition = -1;
 
+    // The pauses of a leader grow with the copies that it holds, and so does the work of the commit.
+    private const int StepsPerTimeout = 32 << 10;
+
     private readonly GroupMap _groups = calls.View.Groups;
     private readonly List<GroupPart> _all = [];
     private readonly HashSet<StoreKey> _keys = [];
     private IReadOnlyList<TransactionStep> _steps = [];
     private long _nameBytes;
+    private long _stepsSoFar;
 
     public LeaderCalls Calls => calls;
 
@@ -41,6 +45,9 @@ internal sealed class GroupParts(LeaderCalls calls, TransactionId id, Transactio
 
     /// <summary>The time of each round.</summary>
     public TimeSpan Timeout { get; set; } = attempt.Options.Timeout ?? calls.View.Options.Timeout;
+
+    /// <summary>The same, with further time for a transaction that has had many steps.</summary>
+    public TimeSpan RoundTime => Timeout * (1 + (_stepsSoFar / StepsPerTimeout));
 
     /// <summary>A ring with other logs has come since the transaction began.</summary>
     public bool IsOutdated => _groups.Generation != calls.View.Groups.Generation;
@@ -81,6 +88,7 @@ internal sealed class GroupParts(LeaderCalls calls, TransactionId id, Transactio
     {
         DropSteps();
         _keys.EnsureCapacity(steps.Count);
+        _stepsSoFar += steps.Count;
         (_steps, Results) = (steps, steps.Count == 0 ? [] : new OperationResult[steps.Count]);
         for (int at = 0; at < steps.Count; at++)
         {

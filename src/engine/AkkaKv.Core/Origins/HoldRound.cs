@@ -35,7 +35,7 @@ internal sealed class HoldRound(GroupParts parts, bool isOrdered, Action<IActorC
     /// <summary>It may end within this call.</summary>
     public void Begin(IActorContext context)
     {
-        _deadline = context.Now + parts.Timeout;
+        _deadline = context.Now + parts.RoundTime;
         Continue(context);
     }
 

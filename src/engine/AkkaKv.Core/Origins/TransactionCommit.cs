@@ -129,7 +129,7 @@ internal sealed class TransactionCommit(GroupParts parts, Settlements settlement
         {
             Writes = writes,
             Holders = writes ? part.Holders : default,
-            BeginBy = context.Now + parts.Timeout,
+            BeginBy = context.Now + parts.RoundTime,
             Patience = writes ? LeaderCalls.PatienceOf(parts.Timeout) : TimeSpan.Zero,
         });
     }
