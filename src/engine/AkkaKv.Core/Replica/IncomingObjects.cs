@@ -38,8 +38,11 @@ internal sealed class IncomingObjects(ReplicaPages pages, StagedRecords<SiblingS
             return head.Set.With(proposed);
         }
 
-        // The application of an intent is a change of its draft. After an upgrade that may not be open yet.
         bool isLogged = change is ReplicaChange.Merge { Logged: not null };
+        if (isLogged && head.KeepsPayload && ReplacedStrings.Of(context).Restore(work.Key, head) is { } edited)
+            return edited;
+
+        // The application of an intent is a change of its draft. After an upgrade that may not be open yet.
         if (isLogged && ReplicaDrafts.NamedBy(work.Key, held) is not 0 and var named)
             pages.Drafts.Receive(context, new DraftWanted(work.Key, named));
         if (Store.Unfinished.Count > 0 && (head.Base?.Digest ?? head.Digest) is var basis && basis != held.StoredEntries.Digest

@@ -16,7 +16,8 @@ internal sealed class ReplicaMerges(
     public void Take(IActorContext context, ReplicaMergeRequest merge)
     {
         var change = new ReplicaChange.Merge(merge);
-        if (merge.Includes == VersionHash.Absent || !unread.TryWrite(context, merge.Key, merge.Includes, merge.Object, change))
+        if (merge.Includes == VersionHash.Absent || ReplacedStrings.MayKeep(context, merge.Key)
+            || !unread.TryWrite(context, merge.Key, merge.Includes, merge.Object, change))
             records.Change(context, merge.Key, change);
     }
 
@@ -36,6 +37,8 @@ internal sealed class ReplicaMerges(
             incoming is null && ObjectHead.TryDecode(merge.Object, out ObjectHead edit) && KeptPayload.MayHaveLostBase(edit, staged);
         if (incoming is null)
             return;
+        if (change.Logged is not null)
+            ReplacedStrings.OnLogged(context, work.Key, incoming, staged);
         (bool includesAll, long now) = (incoming.Includes(staged), context.ClusterNow.ToUnixTimeMilliseconds());
         change.KeepsRenewal = !includesAll && PutRules.MissesRenewal(staged, incoming.Seen, now);
 
@@ -49,6 +52,8 @@ internal sealed class ReplicaMerges(
 
         bool replacesAll = includesAll && !staged.HasMarkerFor(incoming, now);
         SiblingSet merged = replacesAll ? incoming : staged.Merge(incoming);
+        if (change.Logged is null)
+            ReplacedStrings.Note(context, work.Key, staged, merged);
         if (merged.Seen.IsReadable)
             records.Write(context, work, merged, replacesAll ? merge.Object : SiblingSetCodec.Encode(merged), change);
         else

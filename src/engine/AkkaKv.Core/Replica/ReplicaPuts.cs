@@ -106,6 +106,7 @@ internal sealed class ReplicaPuts(
             context.Send(put.ReplyTo, new ReplicaPutStaged(put.Ticket, encoded, VersionHash.Of(staged)));
         }
 
+        ReplacedStrings.Note(context, work.Key, staged, changed);
         records.Write(context, work, changed, encoded, change);
     }
 
