@@ -12,9 +12,6 @@ internal sealed class ChildProcess : IAsyncDisposable
 {
     private const string DeadProxy = "http://127.0.0.1:1";
 
-    /// <summary>The only variable of the product that a child inherits, so that the whole suite can run with the log.</summary>
-    private const string LogSwitch = "AKKAKV_INTERNAL_LOG";
-
     private static readonly string[] ProxyVariables = ["http_proxy", "HTTP_PROXY", "https_proxy", "HTTPS_PROXY", "all_proxy", "ALL_PROXY"];
 
     private readonly Process _process;
@@ -54,7 +51,7 @@ internal sealed class ChildProcess : IAsyncDisposable
         };
         foreach (DictionaryEntry variable in Environment.GetEnvironmentVariables())
         {
-            if (variable.Key is string name and not LogSwitch && name.StartsWith("AKKAKV", StringComparison.OrdinalIgnoreCase))
+            if (variable.Key is string name && name.StartsWith("AKKAKV", StringComparison.OrdinalIgnoreCase))
                 start.Environment.Remove(name);
         }
 

@@ -10,18 +10,17 @@ namespace AkkaKv.Cluster.Tests.Redis;
 [Trait(Tier.Name, Tier.Full)]
 public sealed class OneOrderTests(ITestOutputHelper output)
 {
-    private const string NeedsEnv = "It sets the variable with env.";
     private const int ScannedKeys = 15_000;
 
     private static ClusterShape Shape => ReplicatedLogTests.Shape;
 
-    [FactExcept(Systems.Windows, NeedsEnv)]
+    [Fact]
     public Task KEYS_and_DBSIZE_show_no_part_of_a_transaction_in_one_group() => ListDuringRenamesAsync(nodes: 3);
 
-    [FactExcept(Systems.Windows, NeedsEnv)]
+    [Fact]
     public Task KEYS_and_DBSIZE_show_no_part_of_a_transaction_in_several_groups() => ListDuringRenamesAsync(nodes: 5);
 
-    [FactExcept(Systems.Windows, NeedsEnv)]
+    [Fact]
     public Task A_script_that_scans_and_deletes_15000_keys_runs_once() => RunAsync(Shape, async cluster =>
     {
         string[] deletes = ["redis.call('del', key) count = count + 1", "count = count + redis.call('del', key)"];
@@ -42,9 +41,9 @@ public sealed class OneOrderTests(ITestOutputHelper output)
         }
     });
 
-    [FactExcept(Systems.Windows, NeedsEnv)]
+    [FactExcept(Systems.Windows, "It limits the heap with env.")]
     public Task A_transaction_of_250_MiB_commits_with_the_heap_of_4_GiB_containers() => RunAsync(
-        RedisCluster.Shape with { Settings = [], Wrapper = static (_, _) => ["env", "AKKAKV_INTERNAL_LOG=1", "DOTNET_GCHeapHardLimit=0xC0000000"] },
+        RedisCluster.Shape with { Settings = [], Wrapper = static (_, _) => ["env", "DOTNET_GCHeapHardLimit=0xC0000000"] },
         cluster =>
         {
             using RawClient writer = new(cluster.Nodes[1].ClientPort()), reader = new(cluster.Nodes[2].ClientPort());
@@ -59,7 +58,7 @@ public sealed class OneOrderTests(ITestOutputHelper output)
         });
 
     // Such a transaction takes one round trip to the leader, and one from there to a follower.
-    [FactExcept(Systems.Windows, NeedsEnv)]
+    [Fact]
     public Task A_transaction_that_needs_replies_runs_at_its_leader() => RunAsync(Shape, async cluster =>
     {
         string[][] transactions =
@@ -92,7 +91,7 @@ public sealed class OneOrderTests(ITestOutputHelper output)
         static string Numbered(string line, int at) => "abcdqr".Aggregate(line, (text, key) => text.Replace($"{{t}}{key}", $"{{t}}{key}{at}"));
     });
 
-    [FactExcept(Systems.Windows, NeedsEnv)]
+    [Fact]
     public Task Reads_put_no_event_into_a_history_while_a_node_is_down() => RunAsync(Shape, async cluster =>
     {
         string[] keys = [.. Enumerable.Range(0, 2000).Select(static number => $"k{number}")];
@@ -125,7 +124,7 @@ public sealed class OneOrderTests(ITestOutputHelper output)
         }
     });
 
-    [FactExcept(Systems.Windows, NeedsEnv)]
+    [Fact]
     public Task A_starting_node_fails_no_request_of_the_others() => RunAsync(Shape with { HasLongTimeout = false }, async cluster =>
     {
         foreach (NodeProcess victim in cluster.Nodes)

@@ -2,11 +2,10 @@ using AkkaKv.Api;
 using AkkaKv.Api.Structures;
 using AkkaKv.Client;
 using AkkaKv.Cluster.Tests.Processes;
-using AkkaKv.Tests;
 
 namespace AkkaKv.Cluster.Tests.Redis;
 
-/// <summary>Servers whose keys are ordered by replicated logs.</summary>
+/// <summary>Transactions, scripts and blocked clients on servers with two event loops, of which the first has the leaders.</summary>
 [Trait(Tier.Name, Tier.Ci)]
 public sealed class ReplicatedLogTests(ITestOutputHelper output)
 {
@@ -14,12 +13,11 @@ public sealed class ReplicatedLogTests(ITestOutputHelper output)
 
     internal static readonly ClusterShape Shape = RedisCluster.Shape with
     {
-        Wrapper = static (_, _) => ["env", "AKKAKV_INTERNAL_LOG=1"],
         Settings = [.. RedisCluster.Shape.Settings, "--Node:Loops=2"],
         HasLongTimeout = true,
     };
 
-    [FactExcept(Systems.Windows, "It sets the variable with env.")]
+    [Fact]
     public Task Transactions_and_blocked_clients_continue_after_each_node_was_killed() => ProcessCluster.RunAsync(output, Shape, async cluster =>
     {
         await cluster.Nodes[0].WaitFoundedAsync();
@@ -37,14 +35,9 @@ public sealed class ReplicatedLogTests(ITestOutputHelper output)
             await cluster.WaitWholeAsync();
             CheckRound(victim, others[0], ++rounds);
         }
-
-        NodeProcess last = cluster.Nodes[2];
-        await last.KillAsync();
-        last.Wrapper = ["env", "-u", "AKKAKV_INTERNAL_LOG"];
-        (await Should.ThrowAsync<NodeEndedException>(last.RestartAsync)).Message.ShouldContain("has replicated logs");
     });
 
-    [FactExcept(Systems.Windows, "It sets the variable with env.")]
+    [Fact]
     public Task A_strong_database_has_watches_transactions_scripts_and_blocked_clients() => ProcessCluster.RunAsync(output, Shape, async cluster =>
     {
         await cluster.Nodes[0].WaitFoundedAsync();
@@ -65,7 +58,7 @@ public sealed class ReplicatedLogTests(ITestOutputHelper output)
     });
 
     // Eight keys are on both event loops.
-    [FactExcept(Systems.Windows, "It sets the variable with env.")]
+    [Fact]
     public Task A_snapshot_of_a_strong_value_outlasts_its_deletion_on_any_event_loop() => ProcessCluster.RunAsync(output, Shape, async cluster =>
     {
         await cluster.Nodes[0].WaitFoundedAsync();

@@ -6,8 +6,6 @@ namespace AkkaKv.Cluster.Tests.Upgrades;
 /// <summary>A cluster of the <see cref="PreviousRelease"/> dies under load, and starts with replicated logs.</summary>
 public sealed class FullStopTests(ITestOutputHelper output)
 {
-    internal static readonly string[] WithLog = ["env", "AKKAKV_INTERNAL_LOG=1"];
-
     [UpgradeFact]
     public Task A_killed_cluster_with_a_member_behind_keeps_all_writes_through_a_kill_during_its_upgrade() =>
         ProcessCluster.RunAsync(output, PreviousRelease.Shape(), async cluster =>
@@ -16,23 +14,23 @@ public sealed class FullStopTests(ITestOutputHelper output)
             FullStopLoad load = await BeginLoadAsync(cluster);
             await behind.KillAsync();
 
-            await CheckRefusalAsync(behind, Programs.Server, WithLog, "(?s)node-[12] runs an earlier release.*Stop all members");
+            await CheckRefusalAsync(behind, Programs.Server, "(?s)node-[12] runs an earlier release.*Stop all members");
             await KillUnderLoadAsync(cluster, load);
 
             // Two members wait some time for the third, so the kill comes before the logs begin.
             foreach (NodeProcess node in cluster.Nodes.Take(2))
-                StartWithLog(node);
+                PreviousRelease.StartUpgraded(node);
             await Wait.UntilAsync("node-1 waits for node-3", async () =>
                 (await first.Http.TryGetAsync("/kv/db0/to-0"))?.Text.Contains("does not reach node-3.", StringComparison.Ordinal) is true);
             await first.KillAsync();
-            StartWithLog(first);
-            StartWithLog(behind);
+            PreviousRelease.StartUpgraded(first);
+            PreviousRelease.StartUpgraded(behind);
             await cluster.WaitWholeAsync();
 
             load.CheckPayments(behind).ShouldBe(load.CheckPayments(first));
             await load.ContinueAsync(behind);
             (await behind.TerminateAsync()).ShouldBe(0);
-            await CheckRefusalAsync(behind, PreviousRelease.Server, [], "manifest");
+            await CheckRefusalAsync(behind, PreviousRelease.Server, "manifest");
         });
 
     [UpgradeFact]
@@ -42,11 +40,11 @@ public sealed class FullStopTests(ITestOutputHelper output)
             (NodeProcess late, NodeProcess[] others) = (cluster.Nodes[0], [.. cluster.Nodes.Skip(1)]);
             FullStopLoad load = await BeginLoadAsync(cluster);
             await KillUnderLoadAsync(cluster, load);
-            Array.ForEach(others, StartWithLog);
+            Array.ForEach(others, PreviousRelease.StartUpgraded);
             await Task.WhenAll(others.Select(node => node.WaitReadyAsync()));
             int[] paid = load.CheckPayments(others[0]);
 
-            StartWithLog(late);
+            PreviousRelease.StartUpgraded(late);
             await cluster.WaitWholeAsync();
             await cluster.RunToolAsync(0, "repair");
 
@@ -61,10 +59,10 @@ public sealed class FullStopTests(ITestOutputHelper output)
             FullStopLoad load = await BeginLoadAsync(cluster);
             await KillUnderLoadAsync(cluster, load);
             cluster.Nodes[0].Arguments = [.. cluster.Nodes[0].Arguments, "--Cluster:FormatLevelMax=5"];
-            await CheckRefusalAsync(cluster.Nodes[0], Programs.Server, WithLog, "FormatLevelMax asks for a way back");
+            await CheckRefusalAsync(cluster.Nodes[0], Programs.Server, "FormatLevelMax asks for a way back");
 
             cluster.Nodes[0].Arguments = [.. cluster.Nodes[0].Arguments.SkipLast(1)];
-            StartWithLog(cluster.Nodes[0]);
+            PreviousRelease.StartUpgraded(cluster.Nodes[0]);
             await cluster.WaitWholeAsync();
             await load.ContinueAsync(cluster.Nodes[0]);
         });
@@ -83,16 +81,10 @@ public sealed class FullStopTests(ITestOutputHelper output)
         await load.WaitForEndAsync();
     }
 
-    private static void StartWithLog(NodeProcess node)
-    {
-        (node.Server, node.Wrapper) = (Programs.Server, WithLog);
-        node.Start();
-    }
-
-    private static async Task CheckRefusalAsync(NodeProcess node, string server, string[] wrapper, string pattern)
+    private static async Task CheckRefusalAsync(NodeProcess node, string server, string pattern)
     {
         string[] files = DirectoryDigest.Of(node);
-        (node.Server, node.Wrapper) = (server, wrapper);
+        node.Server = server;
         await Should.ThrowAsync<NodeEndedException>(node.RestartAsync);
         node.Life.Text.ShouldMatch(pattern);
 

@@ -35,6 +35,13 @@ internal static class PreviousRelease
         },
     };
 
+    /// <summary>Starts a stopped node with the present release.</summary>
+    public static void StartUpgraded(NodeProcess node)
+    {
+        node.Server = Programs.Server;
+        node.Start();
+    }
+
     public static string KeyFileOf(NodeProcess node) => node.DataDirectory + ".keys";
 }
 

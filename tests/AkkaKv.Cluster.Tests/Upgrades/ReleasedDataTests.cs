@@ -10,7 +10,7 @@ using AkkaKv.Core.Ring;
 namespace AkkaKv.Cluster.Tests.Upgrades;
 
 /// <summary>Files that released programs have written open with all their data, and need no command.</summary>
-public class ReleasedDataTests(ITestOutputHelper output)
+public sealed class ReleasedDataTests(ITestOutputHelper output)
 {
     [Theory]
     [Trait(Tier.Name, Tier.Full)]
@@ -149,9 +149,7 @@ public class ReleasedDataTests(ITestOutputHelper output)
         });
     }
 
-    private protected virtual ClusterShape Adjust(ClusterShape shape) => shape;
-
-    private Task RunAsync(ClusterShape shape, Func<ProcessCluster, Task> test) => ProcessCluster.RunAsync(output, Adjust(shape), test);
+    private Task RunAsync(ClusterShape shape, Func<ProcessCluster, Task> test) => ProcessCluster.RunAsync(output, shape, test);
 
     // Founders are not ready before the founding.
     private static async Task StartTwoAsync(ProcessCluster cluster)

@@ -4,13 +4,12 @@ using AkkaKv.Cluster.Tests.Processes;
 
 namespace AkkaKv.Cluster.Tests.Upgrades;
 
-/// <summary>Members and clients never share a worker number, whichever releases vote on the numbers and store them.</summary>
+/// <summary>Members and clients never share a worker number, whichever release has stored the numbers.</summary>
 internal sealed class UpgradeIds(ProcessCluster cluster, AkkaKvClient client)
 {
     private readonly Dictionary<Guid, int> _workers = [];
     private readonly HashSet<string> _ids = [];
 
-    /// <summary>The client knows all nodes, so some of its requests arrive at the previous release.</summary>
     public async Task LeaseAndRenewAsync()
     {
         foreach ((Guid holder, int worker) in _workers)
