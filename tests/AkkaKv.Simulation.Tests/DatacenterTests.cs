@@ -1,8 +1,8 @@
 using AkkaKv.Api;
 using AkkaKv.Api.Structures;
 using AkkaKv.Core.Hints;
-using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Leaders;
 using AkkaKv.Core.Pages;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Topology;
@@ -142,8 +142,7 @@ public sealed class DatacenterTests
     {
         var cluster = new DistantCluster("east=3,west=2", nodes: 5);
         cluster.Transact(0, Each, "set a 1", "set b 1").ShouldBeNull();
-        cluster.Ordered.Where(request => request.Operation is TransactionOperation { Verb: TransactionVerb.DecideCommit or TransactionVerb.Prepare })
-            .Select(request => request.NeedsEachDatacenter).Distinct().ShouldBe([true]);
+        cluster.Ordered.Where(request => request.Task is CommitTask).Select(request => request.NeedsEachDatacenter).Distinct().ShouldBe([true]);
         cluster.Kill(0, 1, 2);
         cluster.Pass(3);
         cluster.Refound(3, 4);

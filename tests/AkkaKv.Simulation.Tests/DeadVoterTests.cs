@@ -16,7 +16,7 @@ public sealed class DeadVoterTests
     [InlineData(2, 1)]
     public void A_prepare_is_settled_although_another_group_has_no_majority_left(int replicas, int writesLeft)
     {
-        var cluster = new LoggedCluster(replicas: replicas);
+        var cluster = new RacingCluster(replicas: replicas);
         SimNode dead = cluster.LeaderOf(cluster.B);
         LogDrills.CommitWithoutDecision(cluster);
         cluster.Kill(dead);
@@ -35,11 +35,11 @@ public sealed class DeadVoterTests
     [Fact]
     public void An_abort_keeps_a_write_whose_last_copy_is_in_the_tail_of_a_joining_node()
     {
-        var cluster = new LoggedCluster();
+        var cluster = new RacingCluster();
         cluster.Network.Loses = static (_, to, _) => IsOfTransfers(to);
         cluster.BeginJoin();
         cluster.Pass(seconds: 3);
-        Account account = LoggedCluster.Accounts(index: 0).First(one => cluster.GroupOf(one).RankOf(cluster.Spare.Id) >= 0);
+        Account account = RacingCluster.Accounts(index: 0).First(one => cluster.GroupOf(one).RankOf(cluster.Spare.Id) >= 0);
         (SimNode leader, SimNode[] followers) = (cluster.LeaderOf(account), cluster.FollowersOf(account));
         cluster.Network.Loses = (_, to, part) =>
             IsOfTransfers(to) || part is Heartbeat || (part is AppendRequest && to.Node == followers[1].Id);

@@ -3,9 +3,9 @@ using AkkaKv.Api;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Leaders;
 using AkkaKv.Core.Node;
 using AkkaKv.Core.Operations;
-using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Topology;
 using AkkaKv.Core.Transactions;
@@ -23,7 +23,7 @@ internal sealed class DistantCluster : IWorldObserver
 
     /// <param name="layout">Null for a cluster that has no datacenters yet.</param>
     public DistantCluster(
-        string? layout, int nodes, int machines = 0, Func<NodeOptions, NodeOptions>? tune = null, bool usesLog = false, WorldSeams? seams = null)
+        string? layout, int nodes, int machines = 0, Func<NodeOptions, NodeOptions>? tune = null, WorldSeams? seams = null)
     {
         seams ??= new WorldSeams();
         var datacenters = DatacenterLayout.Of(layout);
@@ -31,8 +31,8 @@ internal sealed class DistantCluster : IWorldObserver
         {
             Datacenters = datacenters, Replicas = datacenters?.N ?? 3, Machines = machines, FarLatency = RoundTrip / 2,
             Latency = Millisecond / 10, SyncDelay = Millisecond / 2, SegmentBytes = 1 << 20, HintBytesMax = 1 << 30, Partitions = 4,
-            Strong = true, Resizes = true, Formats = FormatScenario.Newest, RepairsItself = true, CompareInterval = TimeSpan.TicksPerDay,
-            LoopsMax = 1, LostDisksMax = 1, DotsPerBlock = 1024, UsesLog = usesLog,
+            Resizes = true, Formats = FormatScenario.Newest, RepairsItself = true, CompareInterval = TimeSpan.TicksPerDay,
+            LoopsMax = 1, LostDisksMax = 1, DotsPerBlock = 1024,
         }), new WorldSeams { ActorPlans = options => seams.ActorPlans(tune?.Invoke(options) ?? options) }).World;
         World.Observers.Add(this);
         Pass(seconds: 5);
@@ -43,8 +43,8 @@ internal sealed class DistantCluster : IWorldObserver
     /// <summary>The messages between datacenters so far.</summary>
     public List<Message> Far { get; } = [];
 
-    /// <summary>The operations that were sent to primaries so far, alone or as steps in batches.</summary>
-    public List<OrderRequest> Ordered { get; } = [];
+    /// <summary>The requests that were sent to leaders so far.</summary>
+    public List<LeaderRequest> Ordered { get; } = [];
 
     /// <summary>The time of the last call, in round trips between datacenters.</summary>
     public long RoundTrips { get; private set; }
@@ -53,10 +53,8 @@ internal sealed class DistantCluster : IWorldObserver
     {
         if (!World.Ring.AreNear(from.Node, to.Node))
             Far.Add(message);
-        if (message is OrderRequest request)
-            Ordered.Add(request);
-        if (message is StepsRequest batch)
-            Ordered.AddRange(batch.Steps);
+        if (message is LeaderRequests batch)
+            Ordered.AddRange(batch.Requests);
     }
 
     public void Pass(double seconds) => World.RunUntil(static () => false, World.Now + (long)(seconds * TimeSpan.TicksPerSecond));
@@ -96,7 +94,7 @@ internal sealed class DistantCluster : IWorldObserver
         return Send(TransactionAction.Run, steps) ?? Send(TransactionAction.Commit, []);
 
         KvError? Send(TransactionAction action, TransactionStep[] some) => Ask<TransactionResponse>(
-            node, to => new TransactionRequest(attempt, action, some, action == TransactionAction.Run, to), ActorRole.Transactions).Error;
+            node, to => new TransactionRequest(attempt, action, some, action == TransactionAction.Run, to), ActorRole.Origin).Error;
     }
 
     /// <summary>Founds the cluster again with these nodes.</summary>

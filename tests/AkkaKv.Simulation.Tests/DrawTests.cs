@@ -11,7 +11,7 @@ public sealed class DrawTests
     public void Two_hundred_seeds_draw_every_flag_size_and_level()
     {
         SimulationOptions[] runs = Drawn("--seeds 200");
-        RunFlag.All.Where(flag => runs.Count(flag.IsSet) is < 5 or > 195).Select(flag => flag.Name).ShouldBe(["--log", "--full-stop"]);
+        RunFlag.All.Where(flag => runs.Count(flag.IsSet) is < 5 or > 195).Select(flag => flag.Name).ShouldBeEmpty();
         runs.Select(run => run.Nodes).Distinct().Order().ShouldBe([3, 4, 5, 6, 7]);
         runs.Select(run => run.Loops!.Value).Distinct().Order().ShouldBe([1, 2, 3, 4]);
         runs.Select(run => run.Formats).Distinct().Order().ShouldBe(Enum.GetValues<FormatScenario>());

@@ -3,11 +3,11 @@ using AkkaKv.Simulation.Tests.Mutants;
 
 namespace AkkaKv.Simulation.Tests;
 
-/// <summary>Clusters without logs die under transactions, and start with logs.</summary>
+/// <summary>Clusters start on the directories of an earlier release that was killed under transactions.</summary>
 public sealed class FullStopTests
 {
     [Theory]
-    [Trait(Tier.Name, Tier.Full)]
+    [Trait(Tier.Name, Tier.Ci)]
     [InlineData(3)]
     [InlineData(5)]
     public void An_upgraded_cluster_keeps_every_promise(int nodes)

@@ -169,7 +169,7 @@ public sealed class LogHostTests
 
     private void Start(int nodes, int machines = 0, string? layout = null)
     {
-        _cluster = new DistantCluster(layout, nodes, machines, usesLog: true);
+        _cluster = new DistantCluster(layout, nodes, machines);
         World.Observers.Add(new Listener(this));
         Count(node: 0);
     }

@@ -40,7 +40,6 @@ public sealed class RefoundingTests
     {
         var cluster = new DrillCluster(seed, nodes, static shape => shape with
         {
-            Strong = true,
             Formats = FormatScenario.Newest,
             Partitions = 16,
             RepairsItself = true,

@@ -54,17 +54,15 @@ public sealed class StrongTests
         SimulationRun.Of(OptionsOf(1)).TraceHash.ShouldBe(results.Single(result => result.Options.Seed == 1).TraceHash);
     }
 
-    [Theory]
-    [InlineData(FormatScenario.Newest)]
-    [InlineData(FormatScenario.Upgrade)]
+    [Fact]
     [Trait(Tier.Name, Tier.Full)]
-    public void Primaries_commands_holds_and_waits_keep_them_too(FormatScenario formats) => ParallelEnumerable.Range(1, Seeds)
-        .Select(seed => SimulationRun.Of(OptionsOf(seed) with { Formats = formats }))
+    public void They_keep_them_while_the_format_level_rises() => ParallelEnumerable.Range(1, Seeds)
+        .Select(seed => SimulationRun.Of(OptionsOf(seed) with { Formats = FormatScenario.Previous }))
         .Where(result => result.Violation is not null).Select(result => $"{result.Options.Command}: {result.Violation}").ToArray().ShouldBeEmpty();
 
     // Each read of the damaged record began a new attempt at once, which kept the event loop busy.
     [Fact]
-    public async Task A_damaged_register_does_not_make_its_proposer_spin() =>
+    public async Task A_damaged_register_does_not_keep_its_node_busy() =>
         (await Task.Run(() => SimulationRun.Of(OptionsOf(484))).WaitAsync(TimeSpan.FromMinutes(5))).Violation.ShouldBeNull();
 
     [Fact]

@@ -1,6 +1,7 @@
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Recovery;
 using AkkaKv.Core.Ring;
+using AkkaKv.Core.Topology;
 using AkkaKv.Simulation.World;
 
 namespace AkkaKv.Simulation.Tests.Mutants;
@@ -8,15 +9,22 @@ namespace AkkaKv.Simulation.Tests.Mutants;
 /// <summary>Faults of a new cluster.</summary>
 internal static class FoundingMutants
 {
-    /// <summary>Its conditions fall back to unordered writes, because no owner votes.</summary>
-    public static WorldSeams GatewayIgnoresFounding => TakingForFounded(ActorRole.Gateway);
+    /// <summary>Its conditions fall back to unordered writes, because no log has begun.</summary>
+    public static WorldSeams GatewayIgnoresFounding => Mutant.Changing(ActorRole.Gateway, () => new ChangesInput(static (_, message) =>
+        message is RingChanged changed ? new RingChanged(RingSnapshot.Of(changed.Ring.Topology with { IsFounded = true, Generation = 1 })) : message));
 
-    public static WorldSeams VotesBeforeFounding => TakingForFounded(ActorRole.Recovery);
+    public static WorldSeams VotesBeforeFounding => Mutant.Changing(ActorRole.Groups, () => new ChangesInput(BeginLogsAtOnce));
 
     public static WorldSeams ReadyBeforeItVotes => Mutant.Changing(ActorRole.Recovery, () => new ClaimsToHaveCaughtUp());
 
-    private static WorldSeams TakingForFounded(ActorRole role) => Mutant.Changing(role, () => new ChangesInput(
-        (_, message) => message is RingChanged changed ? new RingChanged(RingSnapshot.Of(changed.Ring.Topology with { IsFounded = true })) : message));
+    private static Message? BeginLogsAtOnce(IActorContext context, Message message)
+    {
+        if (message is not RingChanged { Ring.Topology: { IsFounded: false } ring })
+            return message is ConfigurationResponse { Configuration.ClusterId: 0 } ? null : message;
+        ClusterConfiguration founded = TopologyActor.FirstOf(ring) with { ClusterId = 1, Generation = 1 };
+        context.Send(context.Self, new ConfigurationResponse(founded));
+        return new RingChanged(RingSnapshot.Of(founded.Ring));
+    }
 
     private sealed class ClaimsToHaveCaughtUp : Mutation
     {

@@ -1,6 +1,5 @@
 using AkkaKv.Core.Versions;
 using AkkaKv.Simulation.Checkers;
-using AkkaKv.Simulation.Running;
 using AkkaKv.Simulation.World;
 
 namespace AkkaKv.Simulation.Tests.Mutants;
@@ -11,7 +10,7 @@ internal static class InstantMutants
     public static Mutant[] All =>
     [
         Of("continues before all nodes have paused", InstantChecker.Closed, new() { Paused = static checkpoint => checkpoint.ResumeWrites() }),
-        Of("ignores decisions", InstantChecker.Whole, new() { BackedUp = static (key, set) => key.IsDecision ? SiblingSet.Empty : set }),
+        Of("ignores prepares", InstantChecker.Whole, new() { BackedUp = static (key, set) => key.IsDecision ? SiblingSet.Empty : set }),
     ];
 
     private static Mutant Of(string name, string promise, WorldSeams seams) => new($"instants: {name}", promise, seams)

@@ -25,10 +25,10 @@ internal static class LeaderMutants
         Of("reaps before the applied mark", LogDrills.ApplyAfterReaping, ActorRole.Groups, () => new ChangesInput(MarksEverything)),
         Of("a plain write does not tell the leader", LogDrills.ReadAfterPlainWriteThatMissedTheLeader, ActorRole.Origin,
             () => new ChangesInput(AcknowledgesAtOnce)),
-        Of("runs a repeated task again", LogDrills.LoseResponse, ActorRole.Groups, () => OfRequests(static request =>
+        Of("runs a repeated task again", LogDrills.LoseResponse, ActorRole.Groups, () => ChangesInput.OfRequests(static request =>
             request.First is null ? request : request with { First = null, Id = request.Id with { Origin = request.Id.Origin ^ 1 } })),
         Of("confirms holds that have ended", LogDrills.WoundInReadGroup, ActorRole.Groups,
-            () => OfTasks(static task => task is CommitTask commit ? commit with { Continues = false } : task)),
+            () => ChangesInput.OfTasks(static task => task is CommitTask commit ? commit with { Continues = false } : task)),
         Of("a read passes the changes of a transaction across groups", LogDrills.ReadBetweenConfirmationAndCommit, ActorRole.Groups,
             IgnoresOtherGroups),
         Of("a read passes a prepare", LogDrills.ReadPreparedKey, ActorRole.Groups, () => OfLeaders(ReleasePreparedKeys)),
@@ -44,35 +44,24 @@ internal static class LeaderMutants
             Scenario = static run => Quiet(run) with { Nodes = 5, Transfers = true, Refuse = true },
             Changes = Occurrence.Never,
         },
-        new(Prefix + "keeps no floor", StrongChecker.Versions, Mutant.Changing(ActorRole.Replica, ChangesInput.KeepsNoFloor))
-        {
-            Scenario = Quiet,
-            Changes = Occurrence.Never,
-            Strong = true,
-        },
     ];
 
     private static SimulationOptions Quiet(SimulationOptions run) => run with
     {
-        Log = true, Founded = true, Roomy = true, NoRestore = true, Operations = 20, Faults = [], Ids = Occurrence.Never,
+        Founded = true, Roomy = true, NoRestore = true, Operations = 20, Faults = [], Ids = Occurrence.Never,
     };
 
     private static Mutant Of(
-        string name, Action<LoggedCluster> drill, ActorRole role, Func<Mutation> make, Durability durability = Durability.Always) =>
+        string name, Action<RacingCluster> drill, ActorRole role, Func<Mutation> make, Durability durability = Durability.Always) =>
         new(Prefix + name, TransactionChecker.Serial, Mutant.Changing(role, make))
         {
             Drill = seams =>
             {
-                var cluster = new LoggedCluster(seams, durability: durability);
+                var cluster = new RacingCluster(seams, durability: durability);
                 drill(cluster);
                 return cluster.Violation;
             },
         };
-
-    private static ChangesInput OfRequests(Func<LeaderRequest, LeaderRequest> change) => new((_, message) =>
-        message is LeaderRequests batch ? batch with { Requests = [.. batch.Requests.Select(change)] } : message);
-
-    private static ChangesInput OfTasks(Func<LeaderTask, LeaderTask> change) => OfRequests(one => one with { Task = change(one.Task) });
 
     private static ChangesInput OfLeaders(Action<Leadership> change) => new((context, message) =>
     {
@@ -80,13 +69,13 @@ internal static class LeaderMutants
         return message;
     });
 
-    private static Mutation IgnoresOtherGroups() => OfTasks(static task => task is HoldTask hold ? hold with { IsSpanning = false } : task);
+    private static Mutation IgnoresOtherGroups() => ChangesInput.OfTasks(static task => task is HoldTask hold ? hold with { IsSpanning = false } : task);
 
     // For any other transaction, the tasks of a settlement name none.
     private static Mutation SettlesOnlyPrepares()
     {
         HashSet<ulong> prepared = [];
-        return OfTasks(task =>
+        return ChangesInput.OfTasks(task =>
         {
             if (task is CommitTask commit)
                 prepared.Add(commit.Transaction.Number);
@@ -149,15 +138,16 @@ internal static class LeaderMutants
 
     private static FieldInfo FieldOf(object owner, string name) =>
         owner.GetType().GetField(name, BindingFlags.Instance | BindingFlags.NonPublic) ?? throw new MissingFieldException(name);
+}
 
-    private sealed class ReadsAtOnce : Mutation
+/// <summary>A plain read waits for no entry and no prepare.</summary>
+internal sealed class ReadsAtOnce : Mutation
+{
+    public override Message? Out(IActorContext context, Address to, Message message)
     {
-        public override Message? Out(IActorContext context, Address to, Message message)
-        {
-            if (message is not TailWaitRequest wait)
-                return message;
-            context.Send(context.Self, new TailPassed(wait.Request, IsLate: false));
-            return null;
-        }
+        if (message is not TailWaitRequest wait)
+            return message;
+        context.Send(context.Self, new TailPassed(wait.Request, IsLate: false));
+        return null;
     }
 }

@@ -13,7 +13,7 @@ namespace AkkaKv.Simulation.Tests.Mutants;
 internal static class LogDrills
 {
     /// <summary>One follower lacks an acknowledged entry, and the other does not know that it is committed.</summary>
-    public static void ReadBothFollowers(LoggedCluster cluster)
+    public static void ReadBothFollowers(RacingCluster cluster)
     {
         (SimNode leader, SimNode[] followers) = (cluster.LeaderOf(cluster.A), cluster.FollowersOf(cluster.A));
         cluster.Network.Loses = (from, to, part) =>
@@ -26,7 +26,7 @@ internal static class LogDrills
     }
 
     /// <summary>A repair brings a follower the tombstone of a value that is still in its tail.</summary>
-    public static void ApplyAfterReaping(LoggedCluster cluster)
+    public static void ApplyAfterReaping(RacingCluster cluster)
     {
         (Account account, SimNode leader, SimNode late) = (cluster.A, cluster.LeaderOf(cluster.A), cluster.FollowersOf(cluster.A)[0]);
         cluster.Succeed(cluster.Command(leader, account, Set));
@@ -48,7 +48,7 @@ internal static class LogDrills
         cluster.Succeed(cluster.PlainRead(leader, account, r: 3));
     }
 
-    public static void ReadAfterPlainWriteThatMissedTheLeader(LoggedCluster cluster)
+    public static void ReadAfterPlainWriteThatMissedTheLeader(RacingCluster cluster)
     {
         (SimNode leader, SimNode follower) = (cluster.LeaderOf(cluster.A), cluster.FollowersOf(cluster.A)[0]);
         cluster.Network.Loses = (_, to, _) => to.Node == leader.Id && to.Role != ActorRole.Groups && to.Role != ActorRole.Request;
@@ -56,7 +56,7 @@ internal static class LogDrills
         cluster.Succeed(cluster.Command(follower, cluster.A, Read));
     }
 
-    public static void LoseResponse(LoggedCluster cluster)
+    public static void LoseResponse(RacingCluster cluster)
     {
         cluster.Succeed(cluster.Command(cluster.Origin, cluster.A, Read));
         cluster.Network.Loses = static (_, _, part) => part is LeaderResponses;
@@ -65,7 +65,7 @@ internal static class LogDrills
     }
 
     /// <summary>An older transaction ends the hold of a key that a younger one has only read.</summary>
-    public static void WoundInReadGroup(LoggedCluster cluster)
+    public static void WoundInReadGroup(RacingCluster cluster)
     {
         Func<Booking> commit = cluster.Hold(cluster.Origin, [(cluster.A, Read)], thenWrites: cluster.B);
         cluster.Succeed(cluster.Hold(cluster.Origin, [(cluster.A, Append), (cluster.B, Read)], isOldest: true)());
@@ -74,7 +74,7 @@ internal static class LogDrills
     }
 
     /// <summary>One group has confirmed a transaction and taken a later write, before the other group gets the commit.</summary>
-    public static void ReadBetweenConfirmationAndCommit(LoggedCluster cluster)
+    public static void ReadBetweenConfirmationAndCommit(RacingCluster cluster)
     {
         SimNode written = cluster.LeaderOf(cluster.B);
         Func<Booking> commit = cluster.Hold(cluster.Origin, [(cluster.A, Read), (cluster.B, Append)]);
@@ -86,19 +86,19 @@ internal static class LogDrills
         Race(cluster, cluster.Command(written, cluster.B, Read), seconds: 0.05);
     }
 
-    public static void ReadPreparedKey(LoggedCluster cluster)
+    public static void ReadPreparedKey(RacingCluster cluster)
     {
         CommitWithoutDecision(cluster);
         Race(cluster, cluster.Command(cluster.Origin, cluster.B, Read), seconds: 0.05);
     }
 
-    public static void ReadPreparedKeyPlainly(LoggedCluster cluster)
+    public static void ReadPreparedKeyPlainly(RacingCluster cluster)
     {
         CommitWithoutDecision(cluster);
         Race(cluster, cluster.PlainRead(cluster.Origin, cluster.B, r: 2), seconds: 0.05);
     }
 
-    public static void ReadPreparedKeyAtNewLeader(LoggedCluster cluster)
+    public static void ReadPreparedKeyAtNewLeader(RacingCluster cluster)
     {
         CommitWithoutDecision(cluster);
         cluster.Kill(cluster.LeaderOf(cluster.B));
@@ -107,7 +107,7 @@ internal static class LogDrills
     }
 
     /// <summary>One group's prepare arrives after the other group's leader has settled the transaction.</summary>
-    public static void PrepareAfterSettlement(LoggedCluster cluster)
+    public static void PrepareAfterSettlement(RacingCluster cluster)
     {
         SimNode late = cluster.LeaderOf(cluster.B);
         Func<Booking> commit = cluster.Hold(cluster.Origin, [(cluster.A, Append), (cluster.B, Append)]);
@@ -119,7 +119,7 @@ internal static class LogDrills
         ReadBoth(cluster);
     }
 
-    public static void ChangeMembersDuringPrepare(LoggedCluster cluster)
+    public static void ChangeMembersDuringPrepare(RacingCluster cluster)
     {
         CommitWithoutDecision(cluster);
         cluster.BeginJoin();
@@ -130,9 +130,9 @@ internal static class LogDrills
     }
 
     /// <summary>All nodes lose their power just after a write of a strong key, and its leader returns last.</summary>
-    public static void CutPowerAfterStrongWrite(LoggedCluster cluster)
+    public static void CutPowerAfterStrongWrite(RacingCluster cluster)
     {
-        Account strong = LoggedCluster.Accounts(index: 2, StrongNames.Prefix + Bank.Bucket).First();
+        Account strong = RacingCluster.Accounts(index: 2, StrongNames.Prefix + Bank.Bucket).First();
         for (int round = 0; round < 3 && cluster.Violation is null; round++)
         {
             (SimNode leader, SimNode follower) = (cluster.LeaderOf(strong), cluster.FollowersOf(strong)[0]);
@@ -148,17 +148,17 @@ internal static class LogDrills
     }
 
     /// <summary>Both accounts have an acknowledged write that stays prepared, until the network loses nothing again.</summary>
-    public static void CommitWithoutDecision(LoggedCluster cluster)
+    public static void CommitWithoutDecision(RacingCluster cluster)
     {
         cluster.Network.Loses = static (_, _, part) => part is DecideTask or InquireTask;
         cluster.Commit(cluster.Origin, (cluster.A, Append), (cluster.B, Append));
         cluster.Pass(seconds: 0.1);
     }
 
-    private static void ReadBoth(LoggedCluster cluster) => cluster.Commit(cluster.Origin, (cluster.A, Read), (cluster.B, Read));
+    private static void ReadBoth(RacingCluster cluster) => cluster.Commit(cluster.Origin, (cluster.A, Read), (cluster.B, Read));
 
     // The request has this time to return a wrong result, and must then succeed in a sound network.
-    private static void Race(LoggedCluster cluster, Booking request, double seconds)
+    private static void Race(RacingCluster cluster, Booking request, double seconds)
     {
         cluster.Pass(seconds);
         cluster.Network.Loses = null;

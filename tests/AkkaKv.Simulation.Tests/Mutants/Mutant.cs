@@ -5,7 +5,6 @@ using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Node;
-using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Reaping;
 using AkkaKv.Core.Ring;
 using AkkaKv.Simulation.Checkers;
@@ -76,8 +75,8 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
             Reaping(options => options with { Grace = TimeSpan.Zero }, members => new AsksNoOtherMember(members))),
         InDatacenters(OfActor("counts a far node as local", DatacenterChecker.Copies, ActorRole.Gateway, () => new ChangesInput(
             static (_, message) => message is GatewayPutRequest { Options.W: Quorums.Local } put ? put with { Options = put.Options with { W = 2 } } : message))),
-        InDatacenters(OfActor("counts the votes of each without their datacenters", DatacenterChecker.Copies, ActorRole.Order, () => new ChangesInput(
-            static (_, message) => message is OrderRequest order ? order with { W = 1, NeedsEachDatacenter = false } : message)) with { Ordered = true }),
+        InDatacenters(OfActor("counts the votes of each without their datacenters", DatacenterChecker.Copies, ActorRole.Groups, () => ChangesInput.OfRequests(
+            static request => request with { W = 0, NeedsEachDatacenter = false })) with { Ordered = true }),
         InDatacenters(new("reaps a tombstone during a cut", DatacenterChecker.Tombstones,
             Reaping(options => options with { Grace = TimeSpan.Zero }, members => new ReapsAlone(members))), FaultKind.DatacenterCut),
         InDatacenters(new("reaps without asking the members behind a cut", ReapChecker.Promise,
@@ -149,7 +148,7 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
         new(
             "formats: keeps the secret that it has proposed itself",
             SecretChecker.Promise,
-            Changing(ActorRole.RingManager, () => new KeepsOwnSecret()) with { Shape = shape => shape with { Formats = FormatScenario.Upgrade } }),
+            Changing(ActorRole.RingManager, () => new KeepsOwnSecret()) with { Shape = shape => shape with { Formats = FormatScenario.Previous } }),
         new("touches the sequence before it looks for a rollback", IdChecker.Unique,
             IdMutations.Changing(layout => new TouchesTheSequenceFirst(layout))),
         new("writes the mark after the issue", IdChecker.Durable, IdMutations.Changing(_ => new MarksAfterTheIssue())),
@@ -196,22 +195,7 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
         .. ScenarioMutants.All,
         .. PipelineMutants.All,
         .. LeaderMutants.All,
-        OfStrong("forgets a promise", StrongChecker.Linearizable, () => new ForgetsPromises()),
-        OfStrong("votes after losing its disk", StrongChecker.Linearizable, ChangesInput.VotesAtOnce) with { Scenario = StrongTests.WithLostVoter },
-        OfStrong("commits with a majority of one ring only", StrongChecker.Linearizable, ChangesInput.UsesOneRing) with { Changes = Occurrence.Always },
-        OfStrong("reuses a ballot", StrongChecker.Linearizable, () => new ReusesBallots()),
-        OfStrong("runs a command twice", StrongChecker.Linearizable, ChangesInput.RunsCommandsTwice) with { Ordered = true },
-        OfStrong("counts a vote without its pages", StrongChecker.Appended, ChangesInput.IgnoresForeignPages) with { Scenario = static options => options with { Pages = true } },
-        OfStrong("ignores ids", StrongChecker.Linearizable, ChangesInput.IgnoresIds),
-        OfStrong("writes one key of two", StrongChecker.Atomic, ChangesInput.WritesOneKey),
-        OfStock("decrements without its condition", StockChecker.Bounded, ActorRole.Replica, ChangesInput.DecrementsAlways),
-        OfStock("ignores the id of a transaction", StockChecker.Once, ActorRole.Transactions, ChangesInput.IgnoresIdsOfTransactions),
-        OfStrong("keeps no floor", StrongChecker.Versions, ChangesInput.KeepsNoFloor),
-        OfStrong("never votes", StrongWorkload.Available, ChangesInput.NeverVotes),
-        OfStrong("never reaps", StrongWorkload.Reaped, ChangesInput.NeverReaps),
-        OfStrong("lets a lease live too long", StrongWorkload.Expires, () => ChangesInput.ScalesLeases(1.25)),
-        OfStrong("ends a lease too early", StrongChecker.Exclusive, () => ChangesInput.ScalesLeases(0.9)),
-        OfStrong("hands out a fencing token twice", StrongChecker.Tokens, () => new RepeatsTokens()),
+        .. StrongMutants.All,
     ];
 
     /// <summary>Whether clients update structured values in the seeds that search for it.</summary>
@@ -231,7 +215,7 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
 
     internal static WorldSeams Changing(ActorRole role, Func<Mutation> make, Func<Actor, Mutation?>? ofSpawned = null) => new()
     {
-        ActorPlans = options => [.. NodeBuilder.Of(options).Select(StepsPassGateway.Wrap).Select(plan => plan.Role == role
+        ActorPlans = options => [.. NodeBuilder.Of(options).Select(plan => plan.Role == role
             ? plan with { Make = () => new MutantActor(plan.Make(), make(), ofSpawned) }
             : plan)],
     };
@@ -296,12 +280,6 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
     /// <summary>Narrows the runs to those in which the fault can show.</summary>
     public Func<SimulationOptions, SimulationOptions> Scenario { get; init; } = options => options;
 
-    private static Mutant OfStrong(string name, string promise, Func<Mutation> make) =>
-        OfActor($"strong: {name}", promise, ActorRole.Replica, make) with { Strong = true };
-
-    private static Mutant OfStock(string name, string promise, ActorRole role, Func<Mutation> make) =>
-        OfActor($"stock: {name}", promise, role, make) with { Scenario = StrongTests.WithStock };
-
     private static Mutant OfChange(string name, string promise, ActorRole role, Func<Mutation> make) =>
         OfActor(name, promise, role, make) with { Changes = Occurrence.Always };
 
@@ -314,7 +292,7 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
     private static Mutant OfUpgrade(string name, string promise, Func<Mutation> make) => new(
         $"formats: {name}",
         promise,
-        Changing(ActorRole.Topology, make) with { Shape = shape => shape with { Formats = FormatScenario.Upgrade } });
+        Changing(ActorRole.Topology, make) with { Shape = shape => shape with { Formats = FormatScenario.Previous } });
 
     private static Mutant OfBackup(string name, Func<IStoreDisk, IStoreDisk> disk) =>
         new(name, BackupCrashDrill.Promise, new WorldSeams { BackupDisk = disk });

@@ -13,10 +13,6 @@ internal static class PageMutants
     [
         Of("applies a change without its base", StructureChecker.Once, () => new IgnoresBase(), FaultKind.Loss, FaultKind.Kill),
         Of("crashes between a head and its pages", PageChecker.Whole, () => new WritesPagesLate(), FaultKind.Kill, FaultKind.PowerCut),
-        Of("stores an intent before its draft", PageChecker.Drafted, () => new WritesPagesLate()) with
-        {
-            Scenario = run => run with { Pages = true, Transfers = true, Founded = true, Operations = 20, Ids = Occurrence.Never, Faults = [] },
-        },
         Of("frees no page", PageChecker.Freed, () => new KeepsPages()) with { Changes = Occurrence.Always },
     ];
 

@@ -22,7 +22,7 @@ internal static class ScenarioMutants
         },
         Array.Find(TransactionMutants.All, static one => one.Promise == TransferWorkload.Whole)! with
         {
-            Name = "scenario: reads past an intent while the members change",
+            Name = "scenario: reads past a prepare while the members change",
             Changes = Occurrence.Always,
         },
         new("scenario: restores a collection as text", RestoreDrill.Promise, new WorldSeams { RestoredValue = put => put with { ContentType = null } })

@@ -1,4 +1,5 @@
 using AkkaKv.Core.AntiEntropy;
+using AkkaKv.Core.Intents;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Leaders;
 using AkkaKv.Core.Replica;
@@ -26,13 +27,14 @@ internal static class UpgradeMutants
         }),
         OfOutcome("aborts a staged transaction that has all its intents", IntentAction.Commit, IntentAction.Abort),
         OfOutcome("commits a staged transaction that lacks an intent", IntentAction.Abort, IntentAction.Commit),
+        Of("never sweeps", TransferWorkload.Swept, ActorRole.Origin, static (_, message) => message is IntentDue ? null : message),
     ];
 
     /// <summary>Faults that lose copies would end the checks.</summary>
     public static SimulationOptions Scenario(SimulationOptions options) => options with
     {
         FullStop = true, Transfers = true, Refuse = true, Founded = true, Roomy = true, NoRestore = true, Faults = [FaultKind.Pause],
-        Operations = 20, Changes = Occurrence.Never, Ids = Occurrence.Never, Formats = FormatScenario.Newest,
+        Operations = 20, Changes = Occurrence.Never, Ids = Occurrence.Never,
     };
 
     private static Mutant OfOutcome(string name, IntentAction right, IntentAction wrong) =>

@@ -34,7 +34,7 @@ internal sealed class CopyChecker
     public void Take(KeyEvent one)
     {
         _world.Counts.Add(one.Kind == KeyEventKind.Lost ? RunCount.HistoryLosses : RunCount.HistoryEvents);
-        if (one.Listing is not null && _world.Shape.Formats == FormatScenario.Newest)
+        if (one.Listing is not null && _world.Shape is { Formats: FormatScenario.Newest, Upgrades: false })
             _world.Fail(SeesKeys, $"{_query.Bucket} has listed a tag");
         if (one.Listing is { } listing)
             CheckNames([.. listing.Keys, listing.After, listing.Through]);

@@ -15,7 +15,6 @@ internal sealed class LiveCheckers
         world.Observers.Add(new MarkerChecker(world, Dots));
         world.Observers.Add(new ReapChecker(world));
         world.Observers.Add(new StoreChecker(world));
-        world.Observers.Add(new AcceptChecker(world));
         world.Observers.Add(new PageChecker(world));
         world.Observers.Add(new FullDiskChecker(world));
         if (world.Shape is { Datacenters: not null, Changes: false })

@@ -1,7 +1,5 @@
-using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Pages;
-using AkkaKv.Core.Registers;
 using AkkaKv.Core.Versions;
 using AkkaKv.Simulation.World;
 
@@ -11,7 +9,6 @@ namespace AkkaKv.Simulation.Checkers;
 internal sealed class PageChecker(SimWorld world) : IWorldObserver
 {
     public const string Whole = "every page that a durable head names is durable, through any crash";
-    public const string Drafted = "a node that stores an intent has all pages of its draft, through any crash";
     public const string Freed = "the pages of a value that is deleted or small again are freed";
 
     public void StoreOpened(SimNode node, NodeStore store)
@@ -20,14 +17,7 @@ internal sealed class PageChecker(SimWorld world) : IWorldObserver
         {
             if (ObjectHead.NeedsPages(store.Look(key).Object) && store.WholeSetOf(key) is null)
                 world.Fail(Whole, $"{node.Id} cannot read {key}");
-            RequireDraft(node, store, key, store.Look(key).Object);
         }
-    }
-
-    public void WriteStaged(SimNode node, NodeStore store, StoreWriteRequest write)
-    {
-        if (write.Space == StoreSpace.Objects && world.Shape.HasTinyPages && !node.IsRotten)
-            RequireDraft(node, store, write.Key, write.Object);
     }
 
     /// <summary>Runs after healing.</summary>
@@ -39,23 +29,10 @@ internal sealed class PageChecker(SimWorld world) : IWorldObserver
             StoreOpened(node, node.Life!.Store);
     }
 
-    private static ObjectHead? DraftIn(StoreKey key, ReadOnlyMemory<byte> stored) =>
-        ObjectHead.TryDecode(stored, out ObjectHead head) && Intent.Decode(RegisterState.IntentOf(key, head.Set)) is { } intent
-        && ObjectHead.TryDecode(intent.Draft, out ObjectHead draft) && draft.IsPaged
-            ? draft
-            : null;
-
-    private void RequireDraft(SimNode node, NodeStore store, StoreKey key, ReadOnlyMemory<byte> stored)
-    {
-        if (DraftIn(key, stored) is { } draft && store.WholeSetOf(key, draft) is null)
-            world.Fail(Drafted, $"{node.Id} cannot read the draft of {key}");
-    }
-
     private string? FirstLeft() => (
         from node in world.Members
         where node.IsUp
         from key in node.Life!.Store.KeysOf(StoreSpace.Pages).Select(PageKeys.OwnerOf).Distinct()
         where node.Life!.Store.Look(key) is { Outcome: StoreOutcome.Done } found && !ObjectHead.NeedsPages(found.Object)
-            && DraftIn(key, found.Object) is null
         select $"{node.Id} still has pages of {key}").FirstOrDefault();
 }

@@ -14,14 +14,9 @@ internal sealed record PipelineStep(int Number, int Pipeline, int Key, bool Writ
     /// <summary>It certainly had no effect.</summary>
     public bool IsRefused { get; set; }
 
-    /// <summary>Its node has not reported that it had to repeat a read after later writes.</summary>
-    public bool IsInOrder { get; set; }
-
     public int[] Found { get; set; } = [];
 
-    public bool Follows(PipelineStep other) =>
-        other.Returned < Invoked
-        || (Pipeline == other.Pipeline && Number > other.Number && (IsInOrder || other.Writes || Key == other.Key));
+    public bool Follows(PipelineStep other) => other.Returned < Invoked || (Pipeline == other.Pipeline && Number > other.Number);
 }
 
 /// <summary>Checks each read of the pipelines against their writes.</summary>

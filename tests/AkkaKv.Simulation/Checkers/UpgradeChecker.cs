@@ -9,15 +9,13 @@ namespace AkkaKv.Simulation.Checkers;
 
 /// <summary>Checks on the disks that the logs of an upgraded cluster begin with one state, and that no earlier write changes it.</summary>
 /// <remarks>Linearizability would allow that: a write without a reply may take effect at any later time.</remarks>
-internal sealed class UpgradeChecker(SimWorld world) : IWorldObserver
+/// <param name="earlier">The last object that the earlier release has made for each key.</param>
+internal sealed class UpgradeChecker(SimWorld world, IReadOnlyDictionary<StoreKey, SiblingSet> earlier) : IWorldObserver
 {
     public const string OneStart = "the logs begin with the same ordered writes on all owners that are not late";
     public const string NoLateWrite = "after the logs have begun, a key gets only ballots above all earlier ones";
 
-    // The highest ballot of each key that any node has written without logs.
-    private readonly Dictionary<StoreKey, ulong> _earlier = [];
-
-    // The ballot of these keys when the logs began, if an owner was up; null before.
+    // The ballot of its keys when the logs began, if an owner was up; null before.
     private Dictionary<StoreKey, ulong>? _start;
 
     // The loss of most copies takes their ballots with it.
@@ -28,11 +26,8 @@ internal sealed class UpgradeChecker(SimWorld world) : IWorldObserver
         if (message is not StoreWriteRequest { Space: StoreSpace.Objects } write || !ObjectHead.TryDecode(write.Object, out var head))
             return;
         ulong ballot = BallotOf(write.Key, head.Set);
-        if (!world.Shape.UsesLog)
-        {
-            _earlier[write.Key] = Math.Max(_earlier.GetValueOrDefault(write.Key), ballot);
-        }
-        else if (HasMajorities && _start?.TryGetValue(write.Key, out ulong first) is true && ballot > first && ballot <= _earlier[write.Key]
+        if (HasMajorities && _start?.TryGetValue(write.Key, out ulong first) is true
+            && ballot > first && ballot <= BallotOf(write.Key, earlier[write.Key])
             && StoredConfiguration.Of(process.Store) is { Generation: > 0 } known && !UpgradeRules.IsLate(known, process.Node.Id))
         {
             world.Fail(NoLateWrite, $"{write.Key} began with the ballot {first:x}, and {process.Node.Id} has now stored {head.Set}");
@@ -45,7 +40,7 @@ internal sealed class UpgradeChecker(SimWorld world) : IWorldObserver
             return;
         _start = [];
         var ring = RingSnapshot.Of(configuration.Ring);
-        foreach (StoreKey key in _earlier.Keys.Where(key => !ring.Buckets.IsRetired(key)))
+        foreach (StoreKey key in earlier.Keys.Where(key => !ring.Buckets.IsRetired(key)))
         {
             SiblingSet[] copies = [.. ring.OwnersOf(ring.PartitionOf(key)).Select(world.NodeOf)
                 .Where(owner => owner.IsUp && !configuration.KnowsOther(owner.Id, owner.StoreId))

@@ -299,7 +299,7 @@ internal sealed class FaultInjector(SimWorld world, SimNetwork network, Func<Sim
     // An upgrade needs decisions too, and any member may become late in it, which takes its vote as the loss of a disk does.
     private bool MayForget(SimNode node) => !world.Deployed.Any(static other => other.IsReset)
         && (world.Shape is { Changes: false, Upgrades: false } || world.Deployment.MayForget(node))
-        && (world.Shape is not { Upgrades: true, UsesLog: true } || world.Line.Newest.Generation > 0);
+        && (!world.Shape.Upgrades || world.Line.Newest.Generation > 0);
 
     // An index holds nothing that the log does not, so it may be damaged at any time.
     private static bool RotIndex(SimNode node, ulong place)

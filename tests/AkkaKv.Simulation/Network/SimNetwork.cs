@@ -3,12 +3,8 @@ using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Leaders;
 using AkkaKv.Core.Membership;
-using AkkaKv.Core.Ordering;
-using AkkaKv.Core.Registers;
 using AkkaKv.Core.Ring;
-using AkkaKv.Core.Runs;
 using AkkaKv.Core.Topology;
-using AkkaKv.Core.Transactions;
 using AkkaKv.Simulation.World;
 using AkkaKv.Wire;
 using AkkaKv.Wire.Codec;
@@ -70,8 +66,7 @@ internal sealed class SimNetwork : INodeNetwork
         // A second copy of a forwarded write would be a second write: the host's contract guarantees at-most-once
         // delivery, and only these messages rely on it.
         if (_random.Chance(link.Duplicates)
-            && message is not (GatewayForwardedPutRequest or RegisterRequest or OrderRequest or BatchRequest
-                or StepsRequest or ProgramRequest or LeaderRequests or LeaderResponses))
+            && message is not (GatewayForwardedPutRequest or LeaderRequests or LeaderResponses))
             Carry(link, frame);
     }
 

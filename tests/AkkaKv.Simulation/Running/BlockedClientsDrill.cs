@@ -1,7 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Leaders;
-using AkkaKv.Core.Registers;
 using AkkaKv.Simulation.Workload;
 using AkkaKv.Simulation.World;
 
@@ -14,23 +13,16 @@ internal sealed class BlockedClientsDrill(SimWorld world, Bank bank) : IWorldObs
 
     private const int Clients = 3;
 
-    // Longer than a wait needs to reach its primary. The first client renews its wait before the elements come.
+    // Longer than a wait needs to reach its leader. The first client renews its wait before the elements come.
     private const long GapTicks = 400 * TimeSpan.TicksPerMillisecond;
 
     private readonly RandomSource _random = world.Streams.Of("blocked-clients");
 
-    private StoreKey? _term;
     private string? _excuse;
 
     private SimNode AnyNode => _random.Of<SimNode>([.. world.Members]);
 
-    // A new primary learns of each blocked client only with its next renewal.
-    public void WriteStaged(SimNode node, NodeStore store, StoreWriteRequest write)
-    {
-        if (write.Key.Equals(_term))
-            _excuse ??= "the primary changed";
-    }
-
+    // A new leader learns of each blocked client only with its next renewal.
     public void MessageSent(NodeLifecycle process, Address from, Address to, Message message, int operation)
     {
         if (message is LeaderChanged)
@@ -43,10 +35,9 @@ internal sealed class BlockedClientsDrill(SimWorld world, Bank bank) : IWorldObs
         var queue = new Account(0, EntryKey.FromText(Bank.Bucket, "jobs"), isStream ? AccountKind.Stream : AccountKind.List);
         SimNode[] nodes = [.. Enumerable.Range(0, Clients).Select(_ => AnyNode)];
 
-        // Each node finds the primary first, because a client comes when its wait arrives there.
+        // Each node finds the leader first, because a client comes when its wait arrives there.
         Array.ForEach(nodes, node => Send(node, queue, isStream ? "xgroup create jobs workers 0 mkstream" : "lpop"));
         world.Wait(GapTicks / 4);
-        _term = RegisterState.TermKeyOf(world.Ring.PartitionOf(queue.Stored), world.Shape.Partitions);
         world.Observers.Add(this);
         int[]?[] taken = new int[Clients][];
         foreach ((int client, SimNode node) in nodes.Index())

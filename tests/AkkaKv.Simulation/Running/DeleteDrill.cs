@@ -2,14 +2,13 @@ using AkkaKv.Api;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Ring;
 using AkkaKv.Simulation.Network;
 using AkkaKv.Simulation.Workload;
 using AkkaKv.Simulation.World;
 
 namespace AkkaKv.Simulation.Running;
 
-/// <summary>Sends a plain delete just after a transaction, to an owner that a slow link keeps behind the primary.</summary>
+/// <summary>Sends a plain delete just after a transaction, to an owner that a slow link keeps behind the leader.</summary>
 internal sealed class DeleteDrill(SimWorld world, SimNetwork network, Bank bank)
 {
     public const string Gone = "while a majority is at hand, a plain delete removes what a transaction has written before it";
@@ -23,18 +22,18 @@ internal sealed class DeleteDrill(SimWorld world, SimNetwork network, Bank bank)
     public void Run()
     {
         SimNode[] owners = world.CandidatesOf(_deleted.Stored);
-        if (!world.Ring.Topology.IsFounded || owners is not [var primary, _, .., var behind]
+        if (!world.Ring.Topology.IsFounded || owners is not [var leader, _, .., var behind]
             || !owners.All(Recoveries.IsRefilled))
             return;
 
-        // The first transaction elects the primaries.
-        Transact(primary, StepVerb.Read);
+        // The first transaction elects the leaders.
+        Transact(leader, StepVerb.Read);
         long slowUntil = world.Now + _random.Micros(20_000, 400_000);
-        network.Block(network.Link(primary.Index, behind.Index), slowUntil - world.Now);
-        bool isDeleted = Transact(primary, StepVerb.Set) is not null && Delete(behind);
+        network.Block(network.Link(leader.Index, behind.Index), slowUntil - world.Now);
+        bool isDeleted = Transact(leader, StepVerb.Set) is not null && Delete(behind);
         world.RunUntil(static () => false, Math.Max(world.Now, slowUntil) + (PatienceTicks / 8));
 
-        BookingStep[]? read = isDeleted ? Transact(primary, StepVerb.Read) : null;
+        BookingStep[]? read = isDeleted ? Transact(leader, StepVerb.Read) : null;
         if (world.Excuses.Checks("deletes after a transaction", read is null ? "a request failed" : null) && read![0].Found is not [])
             world.Fail(Gone, $"{behind.Id} acknowledged the delete, and a later transaction found: {read[0]}");
     }

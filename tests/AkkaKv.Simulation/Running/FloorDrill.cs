@@ -16,7 +16,7 @@ internal sealed class FloorDrill(ulong seed, WorldSeams seams)
     private const byte Raises = 3;
 
     private readonly DrillCluster _cluster = new(
-        seed, 3 + (int)(seed % 3), static shape => shape with { Strong = true, Formats = FormatScenario.Newest }, seams);
+        seed, 3 + (int)(seed % 3), static shape => shape with { Formats = FormatScenario.Newest }, seams);
 
     public Violation? Run()
     {

@@ -78,7 +78,7 @@ internal sealed class HistoryWriters(SimWorld world, OpenSteps steps)
     private void Transact(SimNode node, TransactionStep[] all)
     {
         var attempt = new TransactionAttempt(_random.NextUInt64(), node.ClusterNow.UtcTicks, RequestOptions.Default);
-        Address coordinator = world.Shape.CoordinatorOf(node);
+        Address coordinator = node.Origin();
         Step(TransactionAction.Run, all, reply =>
         {
             if (reply is TransactionResponse { Error: null })

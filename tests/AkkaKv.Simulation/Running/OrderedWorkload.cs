@@ -1,8 +1,6 @@
 using System.Text.Json.Nodes;
-using AkkaKv.Api;
 using AkkaKv.Api.Structures;
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Ring;
 using AkkaKv.Simulation.Checkers;
 using AkkaKv.Simulation.Network;
 using AkkaKv.Simulation.Workload;
@@ -11,7 +9,7 @@ using AkkaKv.Simulation.World;
 namespace AkkaKv.Simulation.Running;
 
 /// <summary>Clients of commands and of other ordered writes, beside the other clients; and their checks after healing.</summary>
-/// <param name="isolates">One member after the other is cut off, so that owners with old copies become primaries.</param>
+/// <param name="isolates">One member after the other is cut off, so that owners with old copies become leaders.</param>
 internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long durationTicks, bool isolates) : IWorkload
 {
     public const string Available = "ordered writes succeed after healing, and with one link cut";
@@ -115,7 +113,7 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
         network.Cut(link => link.From == node != (link.To == node), durationTicks / Bursts);
     }
 
-    // Their votes must then pass through the other nodes.
+    // The other nodes then reach every owner, but no owner has a majority.
     private void PartOwners(OrderedCalls calls)
     {
         int[] owners = [.. world.Ring.OwnersOf(world.Ring.PartitionOf(calls.Key)).Select(SimNode.IndexOf)];
@@ -153,7 +151,7 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
         }
 
         // Without anti-entropy such an owner never refills. A snapshot gives it each key, so a leader cannot tell which of them are whole.
-        if (world.Shape is { UsesLog: true, RepairsItself: false } && !owners.Skip(1).All(Recoveries.IsRefilled))
+        if (!world.Shape.RepairsItself && !owners.Skip(1).All(Recoveries.IsRefilled))
             return;
 
         // A link that still waits for its next dial would be a second fault too.
@@ -165,7 +163,7 @@ internal sealed class OrderedWorkload(SimWorld world, SimNetwork network, long d
         foreach (SimLink link in _random.Of<SimLink[]>([Link(from, to)], [Link(to, from)], [Link(from, to), Link(to, from)]))
             network.Block(link, 600 * Second);
 
-        // A primary with clients of its own is not replaced, so the other end of the link must reach it.
+        // A leader that keeps its majority is not replaced, so the other end of the link must reach it.
         var busy = new OrderedCalls(world, "log", merges: false) { Through = owners[0] };
         bool isCut = true;
         KeepBusy();

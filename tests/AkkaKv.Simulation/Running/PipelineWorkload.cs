@@ -103,7 +103,7 @@ internal sealed class PipelineWorkload
     private void Record(PipelineStep step, GatewayRunResponse response)
     {
         KvResult<OperationResult> result = response.Results.ElementAtOrDefault(step.Number - step.Pipeline);
-        (step.Returned, step.IsAcknowledged, step.IsInOrder) = (_world.Now, result.IsSuccess, !response.IsReordered);
+        (step.Returned, step.IsAcknowledged) = (_world.Now, result.IsSuccess);
         step.IsRefused = !result.IsSuccess && result.Error is null or { Outcome: KvOutcome.NotAttempted };
         if (result.IsSuccess && !step.Writes)
         {

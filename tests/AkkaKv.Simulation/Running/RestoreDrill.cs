@@ -66,7 +66,6 @@ internal sealed class RestoreDrill(SimWorld world)
     private WorldShape Reshape(WorldShape shape) => shape with
     {
         Formats = world.Shape.Formats == FormatScenario.Held ? FormatScenario.Held : FormatScenario.Newest,
-        Strong = true,
         Refuses = true,
         HasTinyPages = true,
     };

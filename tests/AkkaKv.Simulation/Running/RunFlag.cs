@@ -63,10 +63,8 @@ internal sealed record RunFlag(
             "Leaves out the drills that write and restore a backup."),
         new("--backups", 0.3, run => run.Backups, (run, on) => run with { Backups = on },
             "An operator takes backups of one instant, and a client uploads large values."),
-        new("--log", 0, run => run.Log, (run, on) => run with { Log = on },
-            "Replicated logs order the ordinary keys. Nodes have the newest formats."),
-        new("--full-stop", 0, run => run.FullStop, (run, on) => run with { FullStop = on },
-            "The nodes begin without logs, all die under load, and start with logs."),
+        new("--full-stop", 0.05, run => run.FullStop, (run, on) => run with { FullStop = on },
+            "The nodes start on the directories of an earlier release that was killed under load."),
     ];
 
     /// <summary>A released name that is still accepted. It also names the flag's random stream, so each seed keeps its draw.</summary>

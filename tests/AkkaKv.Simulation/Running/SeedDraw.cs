@@ -29,9 +29,8 @@ internal sealed record SeedDraw
 
     private static FormatScenario FormatsOf(int percentile) => percentile switch
     {
-        < 10 => FormatScenario.Held,
-        < 18 => FormatScenario.Upgrade,
-        < 30 => FormatScenario.Previous,
+        < 4 => FormatScenario.Held,
+        < 12 => FormatScenario.Previous,
         _ => FormatScenario.Newest,
     };
 
@@ -41,7 +40,7 @@ internal sealed record SeedDraw
         {
             Nodes = streams.Of("draw-nodes").Of(3, 3, 3, 4, 4, 5, 5, 5, 6, 7),
             Loops = Given.Loops ?? streams.Of("draw-loops").Between(1, 4),
-            Formats = Given.Datacenters || Given.Log ? FormatScenario.Newest : Formats ?? FormatsOf(streams.Of("draw-formats").Next(100)),
+            Formats = Given.Datacenters ? FormatScenario.Newest : Formats ?? FormatsOf(streams.Of("draw-formats").Next(100)),
             Changes = Decided(Given.Changes, streams.Of("draw-changes").Chance(0.25)),
             Ids = Decided(Given.Ids, streams.Of("draw-ids").Chance(0.15)),
         };
@@ -53,6 +52,7 @@ internal sealed record SeedDraw
 
         return run with
         {
+            Formats = run.FullStop ? FormatScenario.Newest : run.Formats,
             Datacenters = run.Datacenters && run.Formats == FormatScenario.Newest,
             Resize = Given.Resize || (run.Resize && Given.Changes != Occurrence.Never),
             Operations = run.Transfers || run.Ordered ? streams.Of("draw-operations").Of(20, 50, 150) : Given.Operations,

@@ -1,5 +1,4 @@
 using AkkaKv.Api;
-using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Topology;
 using AkkaKv.Simulation.World;
@@ -58,7 +57,7 @@ internal sealed class SettledCluster(SimWorld world)
             return "the cluster is not founded";
         if (newest.Phase != TopologyPhase.Settled)
             return $"the change is still in {newest.Phase}, epoch {newest.Epoch}";
-        if (world.Shape.UsesLog && newest.LacksLogs)
+        if (newest.LacksLogs)
             return "the logs have not begun";
         if (IsForgotten(newest))
             return null;

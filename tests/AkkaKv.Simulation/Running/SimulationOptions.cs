@@ -97,10 +97,7 @@ public sealed record SimulationOptions(ulong Seed, int Nodes = 5, int Operations
     /// <summary>A drill founds a further cluster with a late, a lost or a slow founder.</summary>
     public bool Founders { get; init; }
 
-    /// <summary>Replicated logs order the ordinary keys. It overrides <see cref="Loops"/> and <see cref="Formats"/>.</summary>
-    public bool Log { get; init; }
-
-    /// <summary>The nodes begin without logs, all die under load, and start with logs. <see cref="Log"/> overrides it.</summary>
+    /// <summary>The nodes start on the directories of an earlier release. It overrides <see cref="Formats"/>.</summary>
     public bool FullStop { get; init; }
 
     /// <summary>Leaves out the drills that write and restore a backup.</summary>

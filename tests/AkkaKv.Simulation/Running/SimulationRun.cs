@@ -1,9 +1,9 @@
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Ring;
 using AkkaKv.Simulation.Checkers;
 using AkkaKv.Simulation.Faults;
 using AkkaKv.Simulation.Network;
 using AkkaKv.Simulation.Operators;
+using AkkaKv.Simulation.Upgrades;
 using AkkaKv.Simulation.Workload;
 using AkkaKv.Simulation.World;
 
@@ -29,6 +29,7 @@ public sealed class SimulationRun
     private readonly HealedCluster _healed;
     private readonly BackupDrill _backups;
     private readonly IdSession[] _idSessions;
+    private readonly TransferWorkload? _transfers;
     private readonly IWorkload[] _workloads;
 
     private SimulationRun(SimulationOptions options, WorldSeams seams)
@@ -45,8 +46,6 @@ public sealed class SimulationRun
         _world.Network = _network;
         _world.KeyFiles = options.Encryption ? new SimKeyFiles(_world) : null;
         _checkers = LiveCheckers.Watch(_world);
-        if (shape.Upgrades)
-            _world.Observers.Add(new UpgradeChecker(_world));
         _plan = WorkloadPlan.Draw(streams.Of("workload"), shape, options.Operations);
         _clients = new ClientPool(_world, _history);
         _sessions = new ClientSession[_plan.Sessions];
@@ -63,31 +62,28 @@ public sealed class SimulationRun
         _operators = shape.Changes ? [new OperatorSession(_world, _network, 0), new OperatorSession(_world, _network, 1)] : [];
         _healed = new HealedCluster(_world, _network, _checkers.Reachability, _plan, _clients, _history);
         _backups = new BackupDrill(_world);
+        _transfers = options.Transfers ? new TransferWorkload(_world, _network, _plan.FaultTicks) : null;
         _workloads = [.. WorkloadsOf(options, _plan.FaultTicks).OfType<IWorkload>()];
         _idSessions =
             shape.Ids is { } ids ? [.. Enumerable.Range(0, ids.Sessions).Select(number => new IdSession(_world, ids, number))] : [];
     }
 
     // They start and are checked in this order.
-    private IWorkload?[] WorkloadsOf(SimulationOptions options, long ticks)
-    {
-        TransferWorkload? transfers = options.Transfers ? new TransferWorkload(_world, _network, ticks) : null;
-        return
-        [
-            options.Buckets ? new BucketWorkload(_world, _network, ticks) : null,
-            options.Caches ? new CacheWorkload(_world, ticks) : null,
-            _world.Shape.Lists ? new ListingWorkload(_world, ticks) : null,
-            options is { Ordered: true, NoWatches: false } ? new WatchWorkload(_world) : null,
-            options.History ? new HistoryWorkload(_world, ticks) : null,
-            options.Structures ? new StructureWorkload(_world, ticks, isVaried: options.Seed % 2 == 1) : null,
-            options.Strong ? new StrongWorkload(_world, ticks) : null,
-            options.Stock ? new StockWorkload(_world, ticks) : null,
-            transfers,
-            options.Ordered ? new OrderedWorkload(_world, _network, ticks, isolates: options.Seed % 2 == 1) : null,
-            options.Backups ? new InstantWorkload(_world, transfers?.Bank, ticks) : null,
-            options.Purges ? new PurgeWorkload(_world, ticks) : null,
-        ];
-    }
+    private IWorkload?[] WorkloadsOf(SimulationOptions options, long ticks) =>
+    [
+        options.Buckets ? new BucketWorkload(_world, _network, ticks) : null,
+        options.Caches ? new CacheWorkload(_world, ticks) : null,
+        _world.Shape.Lists ? new ListingWorkload(_world, ticks) : null,
+        options is { Ordered: true, NoWatches: false } ? new WatchWorkload(_world) : null,
+        options.History ? new HistoryWorkload(_world, ticks) : null,
+        options.Structures ? new StructureWorkload(_world, ticks, isVaried: options.Seed % 2 == 1) : null,
+        options.Strong ? new StrongWorkload(_world, ticks) : null,
+        options.Stock ? new StockWorkload(_world, ticks) : null,
+        _transfers,
+        options.Ordered ? new OrderedWorkload(_world, _network, ticks, isolates: options.Seed % 2 == 1) : null,
+        options.Backups ? new InstantWorkload(_world, _transfers?.Bank, ticks) : null,
+        options.Purges ? new PurgeWorkload(_world, ticks) : null,
+    ];
 
     private static WorldShape ShapeOf(SimulationOptions options, SeedStreams streams)
     {
@@ -97,11 +93,10 @@ public sealed class SimulationRun
         if (options.Resize || options.Changes == Occurrence.Always || (options.Changes == Occurrence.Sometimes && changes))
             shape = WithChanges(shape, random, streams);
         options = (options.Buckets || options.Caches) && !options.Ordered ? options with { Ordered = true, NoWatches = true } : options;
-        options = options.Log ? options with { Formats = FormatScenario.Newest } : options;
+        options = options.FullStop ? options with { Formats = FormatScenario.Newest } : options;
         return shape with
         {
-            UsesLog = options.Log,
-            Upgrades = options is { FullStop: true, Log: false },
+            Upgrades = options.FullStop,
             Watches = options is { Ordered: true, NoWatches: false } or { History: true },
             LoopsMax = options.Loops ?? shape.LoopsMax,
             PendingBytesMax = options.Roomy ? 1 << 20 : shape.PendingBytesMax,
@@ -117,8 +112,6 @@ public sealed class SimulationRun
             WritesAlone = options is { Refuse: false, Datacenters: false } && streams.Of("alone").Chance(0.3),
             HasLargerN = options.Changes == Occurrence.Never && streams.Of("larger").Chance(0.5),
             Ids = IdShape.Draw(streams.Of("ids"), shape, options.Resets ? Occurrence.Always : options.Ids),
-            Strong = options.Strong || options.Stock || options.Transfers || options.Ordered || options.History || options.Log
-                || options.FullStop,
             Formats = options.Formats,
         };
     }
@@ -146,7 +139,7 @@ public sealed class SimulationRun
 
     private RunResult Run()
     {
-        if (BeginQuietly() && WorkUnderFaults() && _healed.Converge(_faults))
+        if ((_options.FullStop ? BeginAfterFullStop() : BeginQuietly()) && WorkUnderFaults() && _healed.Converge(_faults))
         {
             var evidence = new RunEvidence(_world, _checkers.Dots, _plan.Keys, _history, _healed.Final);
             foreach (IRunChecker checker in RunCheckers.All)
@@ -192,6 +185,13 @@ public sealed class SimulationRun
             _world.Fail(broken.Promise, $"in the drill {fault}: {broken.Story}");
     }
 
+    // The clients and the faults do not wait for the upgrade.
+    private bool BeginAfterFullStop()
+    {
+        new FullStop(_world).Start(_transfers?.Bank ?? new Bank(_world));
+        return _world.Violation is null;
+    }
+
     private bool BeginQuietly()
     {
         foreach (SimNode node in _world.Deployed)
@@ -223,8 +223,6 @@ public sealed class SimulationRun
     {
         _backups.Start();
         _faults.Start(_schedule);
-        if (_world.Shape.Upgrades)
-            new FullStop(_world, _network).Start(_plan.FaultTicks / 2);
         if (_options.Memory)
             MemoryShortage.Start(_world, _plan.FaultTicks);
         if (_world.Shape.FirstFormats < _world.Shape.LastFormats)

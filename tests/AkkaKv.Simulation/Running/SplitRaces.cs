@@ -19,17 +19,17 @@ internal sealed class SplitRaces(SimWorld world, SimNetwork network, Bank bank, 
         Account text = _random.Of<Account>([.. bank.Accounts.Where(static one => one.Kind == AccountKind.Text)]);
         Account other = _random.Of<Account>([.. bank.Accounts.Except([text])]);
         SimNode[] owners = world.CandidatesOf(text.Stored);
-        if (owners is not [var primary, var successor, _, ..] || bank.Excuse is not null || !_random.Chance(0.3))
+        if (owners is not [var leader, var successor, _, ..] || bank.Excuse is not null || !_random.Chance(0.3))
             return;
-        _minority.AddRange(world.Members.Except(owners).Where(_ => _random.Chance(0.7)).Prepend(primary));
+        _minority.AddRange(world.Members.Except(owners).Where(_ => _random.Chance(0.7)).Prepend(leader));
 
-        // 1. The primary wins its term. 2. Its successor misses the intents of a transaction. 3. The primary is cut off.
-        bank.Transact(primary, [(text, StepVerb.Read), (other, StepVerb.Read)], _ =>
+        // 1. The leader wins its term. 2. Its successor misses the entries of a transaction. 3. The leader is cut off.
+        bank.Transact(leader, [(text, StepVerb.Read), (other, StepVerb.Read)], _ =>
         {
             if (world.Now >= _end)
                 return;
-            network.Block(network.Link(primary.Index, successor.Index), _end - world.Now);
-            bank.Transact(primary, [(text, StepVerb.Read), (text, StepVerb.Append), (other, StepVerb.Append)], _ =>
+            network.Block(network.Link(leader.Index, successor.Index), _end - world.Now);
+            bank.Transact(leader, [(text, StepVerb.Read), (text, StepVerb.Append), (other, StepVerb.Append)], _ =>
             {
                 if (world.Now < _end)
                     network.Cut(link => IsInMinority(link.From) != IsInMinority(link.To), _end - world.Now);

@@ -1,6 +1,5 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Gateway;
-using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Versions;
 using AkkaKv.Simulation.Checkers;
 using AkkaKv.Simulation.Workload;
@@ -56,8 +55,6 @@ internal sealed class StructureWorkload : IWorkload
         {
             SimNode node = _world.Streams.Of("structure-drain", index).Of<SimNode>([.. _world.Deployed]);
             StructureSession.Ask(_world, node, key, static replyTo => new GatewayDrainRequest(replyTo), static _ => { });
-            if (node.Life?.GatewayOf(StoreKey.Of(key.Bucket, key.Name.Span)).Number == 0)
-                node.Life.DelaysOffers = true;
         }
     }
 

@@ -41,8 +41,8 @@ internal sealed class SweepArguments
     private readonly Option<FormatScenario?> _formats = CheckedOption.Of<FormatScenario?>(
         "--formats",
         "WHICH",
-        "The format level: the newest, held at 4, or a rise under faults from 4 (previous) or from 1 (upgrade).",
-        "newest, held, previous or upgrade",
+        "The format level: the newest, held at the previous one, or a rise from that under faults (previous).",
+        "newest, held or previous",
         text => NameOf<FormatScenario>(text));
 
     private readonly Option<int[]?> _without = CheckedOption.Of(

@@ -1,7 +1,6 @@
-using AkkaKv.Core.Holds;
+using AkkaKv.Core.Intents;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Registers;
-using AkkaKv.Core.Ring;
 using AkkaKv.Core.Topology;
 using AkkaKv.Core.Versions;
 using AkkaKv.Simulation.Checkers;
@@ -16,7 +15,7 @@ internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long 
 {
     public const string Whole = "a client that reads key by key sees no part of a transaction";
     public const string Unblocked = "a dead coordinator blocks no key for more than a few seconds";
-    public const string Swept = "intents and decision records are removed without a client";
+    public const string Swept = "the intents and decision records of an earlier release are removed without a client";
 
     private const int Bursts = 6;
     private const int Sessions = 4;
@@ -48,7 +47,7 @@ internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long 
         for (int burst = 1; burst < Bursts; burst++)
             world.After(burst * durationTicks / Bursts, new SplitRaces(world, network, _bank, burst, durationTicks / Bursts / 2).Begin);
 
-        for (int burst = 0; burst < Bursts && world.Shape.UsesLog; burst++)
+        for (int burst = 0; burst < Bursts; burst++)
             world.After(((4 * burst) + 3) * durationTicks / Bursts / 4, RaceConfirmation);
 
         // Faults at random times would rarely meet the milliseconds of a commit.
@@ -151,7 +150,7 @@ internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long 
             "plain reads after a transaction",
             _bank.Excuse ?? (RunEvidence.CopiesLost(world, account.Stored, booking.Invoked, world.Now) > 0 ? Excuses.LostCopies : null));
 
-    // One slow link lets a commit reach some owners only; an isolation then gives its keys another primary.
+    // One slow link lets a commit reach some owners only; an isolation then gives its keys another leader.
     private void Disturb(int node)
     {
         long ticks = Math.Clamp(_end - world.Now, 1, _random.Micros(100_000, 3_000_000));
@@ -165,9 +164,8 @@ internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long 
     {
         SimNode node = _random.Of<SimNode>([.. world.Members]);
         Account[] pair = [.. Shuffled.Where(static one => one.Kind != AccountKind.Stream).Take(2)];
-        FinishStops(victim: node);
         bool neverRefills = !world.Shape.RepairsItself && !world.Members.All(Recoveries.IsRefilled);
-        // Each owner stores two intents, a decision and two values.
+        // Each owner stores the entries of two prepares and of their decisions, and two values.
         int writesLeft = _random.Between(1, 5 * world.Ring.ReplicaCount);
         _bank.Stores = _ => writesLeft--;
         _bank.Transact(node, [.. Reads(pair), (pair[0], StepVerb.Append), (pair[1], StepVerb.Append)], _ => writesLeft = 0);
@@ -176,7 +174,7 @@ internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long 
         world.Crash(node, losesPower: false);
 
         // With fewer members than N, the clients' quorum may be all of them.
-        bool sweeps = world.Shape is { FreesExpired: true, RepairsItself: true } && _random.Chance(0.1);
+        bool sweeps = world.Shape is { Upgrades: true, FreesExpired: true, RepairsItself: true } && _random.Chance(0.3);
         if (sweeps || neverRefills || Math.Min(world.Members.Count, world.Ring.ReplicaCount) <= (world.Ring.ReplicaCount / 2) + 1)
             world.Boot(node);
 
@@ -194,24 +192,6 @@ internal sealed class TransferWorkload(SimWorld world, SimNetwork network, long 
     // Beside a node that still refills its disk, the dead one would leave no majority.
     private void AwaitRecoveries() =>
         Recoveries.AwaitMembers(world, world.Shape.RepairsItself ? Recoveries.IsRefilled : Recoveries.HasCaughtUp, secondsMax: 60);
-
-    // A real drain ends with its process. If all remaining owners of a register kept draining, each step would take half a second.
-    private void FinishStops(SimNode victim)
-    {
-        foreach (Account account in _bank.Accounts.Where(static one => one.Stored.IsStrong))
-        {
-            SimNode[] remaining = Array.FindAll(world.OwnersOf(account.Stored), owner => owner != victim);
-            if (!Array.TrueForAll(remaining, static owner => owner.Life is { DelaysOffers: true }))
-                continue;
-            foreach (SimNode owner in remaining)
-            {
-                world.Crash(owner, losesPower: false);
-                world.Boot(owner);
-                world.Wait(Second);
-                AwaitRecoveries();
-            }
-        }
-    }
 
     private void AwaitSweep()
     {

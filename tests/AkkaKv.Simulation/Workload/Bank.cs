@@ -5,7 +5,6 @@ using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Replica;
-using AkkaKv.Core.Ring;
 using AkkaKv.Simulation.World;
 
 namespace AkkaKv.Simulation.Workload;
@@ -36,7 +35,7 @@ internal sealed class Bank : IWorldObserver
         _copies = Array.ConvertAll(Accounts, one => VoterCopies.OfOrdered(world, one.Stored));
         world.Observers.Add(this);
 
-        // Other names share other partitions and primaries.
+        // Other names share other partitions and leaders.
         EntryKey KeyOf(int at) =>
             EntryKey.FromText(at < strong ? StrongNames.Prefix + Bucket : Bucket, $"account-{at}{(char)('a' + _random.Next(26))}");
     }
@@ -55,7 +54,7 @@ internal sealed class Bank : IWorldObserver
 
     public KvError? LastError { get; private set; }
 
-    /// <summary>Is called when a node is about to store an account, a decision or the entry of a log.</summary>
+    /// <summary>Is called when a node is about to store an account, a prepare or the entry of a log.</summary>
     public Action<SimNode>? Stores { get; set; }
 
     /// <summary>Majorities. Where the cluster refuses, they are sloppy as those of Redis: no fallback may decide a reply.</summary>
@@ -159,7 +158,7 @@ internal sealed class Bank : IWorldObserver
         });
     }
 
-    // As a read whose reply is too large for a primary.
+    // As a read whose reply is too large for a leader.
     private void ReadLarge(SimNode node, Account account, Action done)
     {
         Booking booking = Begin("a large read", node, [(account, StepVerb.Read)]);
@@ -250,7 +249,7 @@ internal sealed class Bank : IWorldObserver
             return;
 
         // The node has sent the reply before this tick. The checker would take a request that begins now for a concurrent one.
-        booking.CommittedAt = outcome == OperationOutcome.Ok ? _world.Now - (_world.Shape.UsesLog ? 1 : 0) : null;
+        booking.CommittedAt = outcome == OperationOutcome.Ok ? _world.Now - 1 : null;
         booking.IsRefused = outcome == OperationOutcome.NotAttempted || (booking.IsRefused && outcome != OperationOutcome.Ok);
         _world.Trace.Tell?.Invoke($"{booking} {error?.Detail}");
     }

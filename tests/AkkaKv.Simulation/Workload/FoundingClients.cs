@@ -141,7 +141,7 @@ internal sealed class FoundingClients(SimWorld world)
 
         void Send(TransactionAction action, TransactionStep[] some, Action<Message?> answered) => world.Calls.Ask(
             node,
-            world.Shape.CoordinatorOf(node),
+            node.Origin(),
             to => new TransactionRequest(attempt, action, some, IsFirst: action == TransactionAction.Run, to),
             PatienceTicks,
             answered);

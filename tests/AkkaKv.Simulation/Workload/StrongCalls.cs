@@ -47,7 +47,7 @@ internal sealed class StrongCalls(SimWorld world, params byte[][] keys)
 
     /// <param name="tries">More than 1 only for requests that may be repeated.</param>
     public void Send(
-        StrongStep step, string? id, int tries, RandomSource random, Action<StrongResult?> done, OrderedOperation? operation = null)
+        StrongStep step, string? id, int tries, RandomSource random, Action<StrongResult?> done, CommandOperation? operation = null)
     {
         var request = new StrongRequest(Bucket, [.. keys.Select(key => step with { Key = key })])
         {
@@ -55,7 +55,7 @@ internal sealed class StrongCalls(SimWorld world, params byte[][] keys)
             // All tries have this limit, so it must allow for an offer, a read, a prepare and an accept between datacenters.
             Timeout = TimeSpan.FromMilliseconds(random.Of(50, 300, 1500)) + new TimeSpan(10 * world.Shape.FarLatency),
         };
-        var call = new StrongCall(request, world.Now) { IsCommand = operation is CommandOperation };
+        var call = new StrongCall(request, world.Now) { IsCommand = operation is not null };
         History.Add(call);
         Attempt(wereRefused: true);
 

@@ -9,10 +9,7 @@ using AkkaKv.Simulation.World;
 namespace AkkaKv.Simulation.Workload;
 
 /// <summary>Sends a strong request as a node's host does: at the gateway for one register, else as a transaction.</summary>
-/// <remarks>
-/// Without the log, the versions in the result of a transaction are still pending.
-/// A result without a value or an error is a lost reply.
-/// </remarks>
+/// <remarks>A result without a value or an error is a lost reply.</remarks>
 internal sealed class StrongRequests(SimWorld world, RandomSource random)
 {
     private const long PatienceTicks = 4 * TimeSpan.TicksPerSecond;
@@ -28,7 +25,7 @@ internal sealed class StrongRequests(SimWorld world, RandomSource random)
                 done((reply as RegisterResponse)?.Result ?? default));
         }
         else
-            Transact(node, world.Shape.CoordinatorOf(node, node.Life?.GatewayOf(first).Number ?? 0), new(request), done);
+            Transact(node, node.Origin(node.Life?.GatewayOf(first).Number ?? 0), new(request), done);
     }
 
     private void Transact(SimNode node, Address coordinator, RegisterParts parts, Action<KvResult<StrongResult>> done)
@@ -48,10 +45,7 @@ internal sealed class StrongRequests(SimWorld world, RandomSource random)
         var attempt = new TransactionAttempt(random.NextUInt64(), planned.BeganAt.UtcTicks, planned.Options)
         {
             Keys = planned.Keys,
-            Style = TransactionStyle.Blind,
-            ReportsVersions = !world.Shape.UsesLog,
             MayShare = planned.MayShare,
-            IsOptimistic = planned.IsOptimistic,
             IsRepeated = planned.IsRepeated,
         };
         bool isFirst = true;

@@ -2,7 +2,6 @@ using AkkaKv.Api;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
-using AkkaKv.Core.Ring;
 using AkkaKv.Core.Transactions;
 using AkkaKv.Simulation.World;
 
@@ -37,17 +36,13 @@ internal sealed class TransactionClient(SimWorld world)
     public void Run(SimNode node, BookingStep[] steps, AttemptOptions planned, Action<OperationOutcome, KvError?> done)
     {
         // Drills make only first attempts, and must cover repeated ones too.
-        TransactionAttempt attempt = AttemptOf(node, planned.Options) with
-        {
-            IsOptimistic = planned.IsOptimistic,
-            IsRepeated = planned.IsRepeated || _random.Chance(0.4),
-        };
+        TransactionAttempt attempt = AttemptOf(node, planned.Options) with { IsRepeated = planned.IsRepeated || _random.Chance(0.4) };
         Queue<(TransactionAction Action, BookingStep[] Steps)> plan = PlanOf(steps);
         if (planned.UsesPieces)
             RunOnLargeDrafts(node, attempt, steps, done);
         else if (planned.MayShare)
             _scripts.Run(node, steps, attempt, planned.MayForward, done);
-        else if (attempt.IsOptimistic || !_random.Chance(0.1))
+        else if (!_random.Chance(0.1))
             Next(isFirst: true);
         else
             Block(node, attempt, new TransactionStep(steps[0].Account.Key, steps[0].Account.CommandOf("type")), Continue);
@@ -147,7 +142,7 @@ internal sealed class TransactionClient(SimWorld world)
         bool isFirst,
         Action<TransactionResponse?> answered)
     {
-        Address coordinator = world.Shape.CoordinatorOf(node);
+        Address coordinator = node.Origin();
         world.Calls.Ask(node, coordinator, to => new TransactionRequest(attempt, action, steps, isFirst, to), PatienceTicks, reply =>
         {
             if (reply is null)

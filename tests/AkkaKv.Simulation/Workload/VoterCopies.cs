@@ -1,5 +1,4 @@
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Registers;
 using AkkaKv.Core.Ring;
 using AkkaKv.Simulation.World;
 
@@ -36,12 +35,7 @@ internal sealed class VoterCopies : IWorldObserver
 
     public static VoterCopies OfRegister(SimWorld world, StoreKey key) => new(world, key, areAlwaysSynced: true);
 
-    public static VoterCopies OfOrdered(SimWorld world, StoreKey key)
-    {
-        var copies = new VoterCopies(world, key, areAlwaysSynced: false);
-        copies.Add(RegisterState.TermKeyOf(world.Ring.PartitionOf(key), world.Shape.Partitions));
-        return copies;
-    }
+    public static VoterCopies OfOrdered(SimWorld world, StoreKey key) => new(world, key, areAlwaysSynced: false);
 
     public void Add(StoreKey record) => _records.Add(record);
 

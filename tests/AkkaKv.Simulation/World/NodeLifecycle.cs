@@ -61,9 +61,6 @@ internal sealed class NodeLifecycle : IActorHost
 
     public NodeStore Store { get; }
 
-    /// <summary>The gateway that takes the offers of other nodes was told that the process stops soon.</summary>
-    public bool DelaysOffers { get; set; }
-
     /// <summary>False while it holds its ring back. It does not vote until then.</summary>
     public bool HasRing { get; private set; }
 

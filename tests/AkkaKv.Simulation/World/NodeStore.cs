@@ -84,13 +84,12 @@ internal sealed class NodeStore
     }
 
     /// <summary>Reads an object with all its pages, for checkers; null when one cannot be read.</summary>
-    /// <param name="draft">A draft of the key to read instead.</param>
-    public SiblingSet? WholeSetOf(StoreKey key, ObjectHead? draft = null)
+    public SiblingSet? WholeSetOf(StoreKey key)
     {
         try
         {
             var pages = new PageStore(ReaderOf(_life.LoopOfHash(key.Hash)), new PageOptions());
-            SiblingSet? set = draft is null ? pages.Read(key) : pages.ReadDraft(key, draft);
+            SiblingSet? set = pages.Read(key);
             return set is not null && SiblingSetCodec.TryDecode(SiblingSetCodec.EncodeWhole(set), out SiblingSet whole) ? whole : null;
         }
         catch (PageUnavailableException)

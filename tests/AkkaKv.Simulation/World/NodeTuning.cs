@@ -15,7 +15,6 @@ using AkkaKv.Core.Trees;
 using AkkaKv.Core.Versions;
 using AkkaKv.Core.Watching;
 using AkkaKv.Storage.Backlog;
-using AkkaKv.Storage.Log;
 
 namespace AkkaKv.Simulation.World;
 
@@ -37,16 +36,13 @@ internal static class NodeTuning
                 Places = [],
                 Quorum = new QuorumDefaults(shape.Replicas, quorum, quorum),
                 Gateways = loops,
-                UsesLog = shape.UsesLog,
                 WithoutMajority = shape.RefusesByDefault ? null : shape.Refuses ? WithoutMajority.Refuse : WithoutMajority.Accept,
                 Buckets = BucketsOf(shape),
                 DigestAboveBytes = world.Streams.Of("digests").Of(0, 0, 0, 0, 1, 80),
-                PartKeysMax = world.Streams.Of("parts").Of(1, 1, 2, 2048, 2048, 2048, 2048, 2048),
                 PartWritesMax = world.Streams.Of("parts of entries").Of(1, 1024, 1024, 1024),
             },
             new ReplicaOptions(shape.SiblingsMax, shape.UnderWayMax)
             {
-                ElectsEarly = world.Streams.Of("elections").Next(4) == 0,
                 Pages = shape.HasTinyPages ? TinyPages(world.Streams.Of("pages")) : new PageOptions(),
                 Tree = new TreeOptions { Leaves = shape.TreeLeaves, SliceKeys = 4, PageKeys = 4,
                     ReservationTime = TimeSpan.FromSeconds(1) },
@@ -58,10 +54,12 @@ internal static class NodeTuning
             {
                 FormatsMax = node.FormatsMax,
                 UpgradePatience = TimeSpan.FromMilliseconds(500),
-                Secret = shape.Formats == FormatScenario.Upgrade ? new ClusterSecret(node.StoreId, (ulong)node.Index + 1) : null,
+                Secret = shape is { Formats: FormatScenario.Previous } or { Upgrades: true }
+                    ? new ClusterSecret(node.StoreId, (ulong)node.Index + 1)
+                    : null,
             },
             Ids = shape.Ids?.OptionsOf(world, node),
-            Votes = shape.Strong,
+            Votes = true,
             Directories = shape.ChecksDirectories ? new() { Interval = TimeSpan.FromMilliseconds(250) } : null,
             Watches = shape.Watches ? WatchesOf(world.Streams.Of("watches")) : null,
             ExpiryInterval = shape.FreesExpired ? TimeSpan.FromMilliseconds(500) : null,

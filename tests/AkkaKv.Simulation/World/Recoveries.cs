@@ -15,7 +15,7 @@ internal static class Recoveries
 
     public static bool HasCaughtUp(SimNode node) => node.IsUp
         && node.Life!.Store.Log.TryReadFact(RecoveryActor.FactName, out ReadOnlyMemory<byte> voter) && voter.Length == sizeof(ulong)
-        && !(node.Life.World.Shape.UsesLog && HasRecoveringMember(node.Life.Store));
+        && !HasRecoveringMember(node.Life.Store);
 
     /// <summary>Null while the node is down, or has stored none.</summary>
     public static DirectoryRecord? DirectoryOf(SimNode node) =>

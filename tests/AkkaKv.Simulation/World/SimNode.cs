@@ -109,6 +109,9 @@ internal sealed class SimNode(int index, NodeClock clock)
 
     public bool IsUp => Life is not null;
 
+    /// <summary>The actor that coordinates the transactions of an event loop.</summary>
+    public Address Origin(ulong loop = 0) => new(Id, ActorRole.Origin, loop);
+
     public static NodeId NameOf(int index) => new($"node-{index + 1}");
 
     public static int IndexOf(NodeId node) => int.Parse(node.Name.AsSpan(5)) - 1;

@@ -1,7 +1,4 @@
-using AkkaKv.Core.Coordination;
-using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Node;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Topology;
 using AkkaKv.Simulation.Disk;
@@ -54,7 +51,7 @@ internal sealed class SimWorld
 
     public SeedStreams Streams { get; }
 
-    public WorldShape Shape { get; private set; }
+    public WorldShape Shape { get; }
 
     public WorldSeams Seams { get; }
 
@@ -149,7 +146,7 @@ internal sealed class SimWorld
 
     public SimNode[] OwnersOf(StoreKey key) => [.. Ring.OwnersOf(Ring.PartitionOf(key)).Select(NodeOf)];
 
-    /// <summary>The owners of the key, in the order in which they become its primary.</summary>
+    /// <summary>The owners of the key, in the order in which they campaign for its log.</summary>
     public SimNode[] CandidatesOf(StoreKey key) => [.. PrimaryOrder.Of(Ring, Ring.PartitionOf(key)).Select(NodeOf)];
 
     /// <summary>
@@ -311,9 +308,6 @@ internal sealed class SimWorld
         Disks.LoseData(node);
     }
 
-    /// <summary>Each process that starts from now on has replicated logs.</summary>
-    public void UseLog() => Shape = Shape with { UsesLog = true };
-
     public long HopDelay() => _hops.Next(400);
 
     private void OnOpenFailed(SimNode node, StoreOpenException failure)
@@ -347,7 +341,7 @@ internal sealed class SimWorld
             Datacenter = Shape.Datacenters?.DatacenterAt(machine),
         };
 
-    private StoreOptions OptionsOf(SimNode node)
+    public StoreOptions OptionsOf(SimNode node)
     {
         RandomSource identities = Streams.Of("identity-" + node.Index, node.Boots);
         return Seams.Store(new StoreOptions

@@ -4,7 +4,6 @@ using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Ids;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
-using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Topology;
@@ -76,18 +75,6 @@ internal static class TranscriptText
         AgreementPromised promised => $"promise {promised.Decision} by {promised.From}: {promised.Outcome}",
         AgreementAccept accept => $"accept {accept.Decision} {accept.Ballot}",
         AgreementAccepted accepted => $"accepted {accepted.Decision} by {accepted.From}: {accepted.Outcome}",
-        _ => OfOrder(message),
-    };
-
-    private static string OfOrder(Message message) => message switch
-    {
-        OrderRequest run => $"order {Name(run.Key)} by {run.Route} in term {run.Term}",
-        OrderResponse done => $"order by {done.Route}: {(done.Result is { } result ? result.Error?.Detail ?? "done" : "moved")}",
-        AcceptsRequest all => $"accept {string.Join("; ", all.Accepts.Select(one => $"{one.Ticket:x} {one.Key}: {Object(one.Object)}"))}",
-        AcceptsResponse votes => $"accepted {string.Join(", ", votes.Tickets.Select(static ticket => $"{ticket:x}"))}",
-        OrderVoteRequest vote => $"order vote {vote.Ticket:x}: {vote.Kind} {vote.Key} in term {vote.Term}: {Object(vote.Object)}",
-        OrderVoteResponse vote => $"order vote {vote.Ticket:x}: {vote.Outcome} in term {vote.Promised}: {Object(vote.Object)}",
-        PrimaryResponse found => $"order by {found.Route}: {found.Answer}, {found.Primary} in term {found.Term}",
         _ => LogTranscript.Of(message),
     };
 

@@ -2,7 +2,6 @@ using AkkaKv.Api;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ring;
-using AkkaKv.Storage;
 using AkkaKv.Storage.Log;
 
 namespace AkkaKv.Simulation.World;
@@ -102,12 +101,7 @@ internal sealed record WorldShape
     public FormatScenario Formats { get; init; }
 
     /// <summary>The level that the first processes allow.</summary>
-    public FormatLevel FirstFormats => Formats switch
-    {
-        FormatScenario.Newest => FormatLevels.Newest,
-        FormatScenario.Upgrade => FormatLevel.Baseline,
-        _ => FormatLevel.PromptReaping,
-    };
+    public FormatLevel FirstFormats => Formats == FormatScenario.Newest ? FormatLevels.Newest : FormatLevels.Previous;
 
     /// <summary>The level that all processes allow in the end.</summary>
     public FormatLevel LastFormats => Formats == FormatScenario.Held ? FirstFormats : FormatLevels.Newest;
@@ -161,15 +155,7 @@ internal sealed record WorldShape
     /// <summary>Commands are refused without a majority.</summary>
     public bool Refuses { get; init; }
 
-    /// <summary>The nodes vote on strong keys.</summary>
-    public bool Strong { get; init; }
-
-    /// <summary>
-    /// Replicated logs order all commands, transactions and strong keys. It needs <see cref="Strong"/>, and one event loop.
-    /// </summary>
-    public bool UsesLog { get; init; }
-
-    /// <summary>The nodes get their logs by a full stop.</summary>
+    /// <summary>The nodes start on the directories of an earlier release, which have no logs.</summary>
     public bool Upgrades { get; init; }
 
     /// <summary>The nodes have an event log and a feed.</summary>
@@ -180,10 +166,6 @@ internal sealed record WorldShape
 
     /// <summary>The R or W with which a client asks for a majority. Where N changes it is null, the default.</summary>
     internal int? Majority => Resizes ? null : (Replicas / 2) + 1;
-
-    /// <summary>The actor that coordinates the transactions of an event loop.</summary>
-    internal Address CoordinatorOf(SimNode node, ulong loop = 0) =>
-        new(node.Id, UsesLog ? ActorRole.Origin : ActorRole.Transactions, loop);
 
     /// <summary>The limits cause Busy without any fault.</summary>
     public bool IsCrowded => PendingBytesMax < 64 << 10 || UnderWayMax < 1000;
@@ -239,7 +221,6 @@ internal sealed record WorldShape
     public WorldShape WithResets() => this with
     {
         ChecksDirectories = true,
-        Strong = true,
         RepairsItself = true,
         LostDisksMax = Math.Max(1, LostDisksMax),
         Ids = Ids is null ? null : Ids with { Counts = !Changes && Math.Max(1, LostDisksMax) <= Nodes / 2 },
@@ -250,7 +231,6 @@ internal sealed record WorldShape
     {
         Resizes = true,
         Replicas = Math.Min(Replicas, Nodes),
-        Strong = true,
     };
 
     /// <summary>

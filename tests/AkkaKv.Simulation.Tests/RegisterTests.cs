@@ -13,21 +13,21 @@ using AkkaKv.Simulation.World;
 
 namespace AkkaKv.Simulation.Tests;
 
-/// <summary>Strong keys and locks on three nodes with a replicated log.</summary>
-public sealed class LoggedRegisterTests
+/// <summary>Strong keys and locks on three nodes.</summary>
+public sealed class RegisterTests
 {
     private const string Bucket = "strong:b";
 
     private static readonly byte[] Key = "k"u8.ToArray();
 
     private readonly DistantCluster _cluster = new(
-        layout: null, nodes: 3, usesLog: true, tune: static node => node with { Reaping = node.Reaping with { Grace = TimeSpan.FromSeconds(1) } });
+        layout: null, nodes: 3, tune: static node => node with { Reaping = node.Reaping with { Grace = TimeSpan.FromSeconds(1) } });
 
     // The messages between nodes.
     private readonly List<Message> _sent = [];
     private int _leader = -1;
 
-    public LoggedRegisterTests()
+    public RegisterTests()
     {
         World.Observers.Add(new Listener(this));
         Put(node: 0);
@@ -50,7 +50,6 @@ public sealed class LoggedRegisterTests
         _sent.OfType<LeaderRequests>().ShouldHaveSingleItem().Requests.ShouldHaveSingleItem().Task.ShouldBeOfType<RegisterTask>();
         _sent.OfType<LeaderResponses>().Count().ShouldBe(1);
         Envelopes().OfType<AppendRequest>().Select(static append => append.Entries.Length).ShouldBe([1, 1]);
-        _sent.ShouldNotContain(static message => message is RegisterVoteRequest || message is RegisterRequest);
     }
 
     [Fact]
@@ -159,7 +158,7 @@ public sealed class LoggedRegisterTests
     {
         for (ulong seed = 1; seed <= 4; seed++)
         {
-            SweepOptions options = CommandLine.Parse($"--replay {seed} --nodes {nodes} --exact --log --strong --stock --transactions".Split(' '));
+            SweepOptions options = CommandLine.Parse($"--replay {seed} --nodes {nodes} --exact --strong --stock --transactions".Split(' '));
             RunResult result = SimulationRun.Of(options.Draw.Of(seed));
             result.Violation.ShouldBeNull(result.Violation is null ? null : FailureReport.Of(result));
         }
@@ -171,7 +170,7 @@ public sealed class LoggedRegisterTests
     {
         SweepOptions options = CommandLine.Parse(
             ("--replay 8247 --exact --nodes 5 --operations 20 --changes never --ids never --transactions --refuse --ordered --no-watches "
-            + "--buckets --caches --listings --founded --roomy --no-restore --loops 4 --log").Split(' '));
+            + "--buckets --caches --listings --founded --roomy --no-restore --loops 4").Split(' '));
 
         RunResult result = SimulationRun.Of(options.Draw.Of(8247));
 
@@ -196,7 +195,7 @@ public sealed class LoggedRegisterTests
     private KvResult<StrongResult> Ask(int node, StrongStep step) =>
         _cluster.Ask<RegisterResponse>(node, to => new GatewayStrongRequest(new StrongRequest(Bucket, [step]), to)).Result;
 
-    private sealed class Listener(LoggedRegisterTests test) : IWorldObserver
+    private sealed class Listener(RegisterTests test) : IWorldObserver
     {
         public void MessageSent(NodeLifecycle process, Address from, Address to, Message message, int operation)
         {

@@ -16,9 +16,9 @@ using AkkaKv.Storage.Log;
 
 namespace AkkaKv.Simulation.Tests;
 
-/// <summary>Five members with replicated logs, and a spare machine. It records its clients' requests for the checker.</summary>
+/// <summary>Five members and a spare machine, whose messages a test can lose. It records its clients' requests for the checker.</summary>
 /// <remarks>A request only begins in its method. <see cref="Wait"/> runs the world until all have ended.</remarks>
-internal sealed class LoggedCluster
+internal sealed class RacingCluster
 {
     private const int Members = 5;
 
@@ -26,14 +26,13 @@ internal sealed class LoggedCluster
     private readonly List<Booking> _history = [];
     private int _open;
 
-    public LoggedCluster(WorldSeams? seams = null, int replicas = 3, Durability durability = Durability.Always)
+    public RacingCluster(WorldSeams? seams = null, int replicas = 3, Durability durability = Durability.Always)
     {
         _cluster = new DistantCluster(
             layout: null,
             Members,
             machines: Members + 1,
             static node => node with { Reaping = node.Reaping with { Grace = TimeSpan.FromSeconds(1) } },
-            usesLog: true,
             (seams ?? new()) with { Shape = shape => shape with { Replicas = replicas, Durability = durability, Refuses = true } });
         Network = LossyNetwork.Of(World);
         A = Accounts(index: 0).First();
