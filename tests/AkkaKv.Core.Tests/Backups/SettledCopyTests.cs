@@ -1,10 +1,11 @@
 using System.Text;
 using AkkaKv.Core.Backups;
-using AkkaKv.Core.Holds;
+using AkkaKv.Core.Intents;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Ring;
+using AkkaKv.Core.Tests.Upgrades;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Tests.Backups;
@@ -82,7 +83,8 @@ public sealed class SettledCopyTests
         Should.Throw<FormatException>(() => Copy.ObjectOf(Ordinary));
     }
 
-    private static ReadOnlyMemory<byte> IntentOf(byte[] basis) => new Intent(Decision, 2, basis, [Append("a"), Append("b")], Grows: true).Encode();
+    private static ReadOnlyMemory<byte> IntentOf(byte[] basis) =>
+        ReleasedIntents.Encode(new Intent(Decision, 2, basis, [Append("a"), Append("b")], Grows: true));
 
     private static CommandOperation Append(string text) => new([.. new[] { "append", "k", text }.Select(Encoding.ASCII.GetBytes)], false);
 }

@@ -3,7 +3,6 @@ using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Tests.Harness;
-using AkkaKv.Core.Tests.Ordering;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Tests.Coordination;

@@ -7,7 +7,6 @@ using AkkaKv.Core.Registers;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Tests.Harness;
-using AkkaKv.Core.Tests.Ordering;
 using AkkaKv.Core.Trees;
 using AkkaKv.Core.Versions;
 
@@ -165,7 +164,7 @@ public sealed class ExpiryTests
     public void A_hash_is_freed_when_its_last_field_has_expired(string bucket, int bytes)
     {
         foreach (string line in new[] { $"hset k a {new string('v', bytes)} b {Large}", "hexpire k 5 fields 1 a", "hexpire k 30 fields 1 b" })
-            new Transactions.TestTransaction(_world, Nodes[0], bucket, _world.Random.NextUInt64()).Execute(line);
+            new TestTransaction(_world, Nodes[0], bucket, _world.Random.NextUInt64()).Execute(line);
         StoreKey key = StoreKey.Holding(bucket, "k"u8);
         Pass(20);
         Nodes.ShouldAllBe(node => LiveBytesAt(node, key) > Large.Length);
@@ -179,7 +178,7 @@ public sealed class ExpiryTests
         NodeId[] owners = _world.CandidatesOf(OrderWorld.Key);
         _world.Run(owners[0], "sadd k m").ShouldBe("1");
         _world.Run(owners[0], "expire k 5").ShouldBe("1");
-        _world.Loses = (_, to, message) => to.Node == owners[1] && message is AcceptsRequest or OrderVoteRequest or ReplicaMergeRequest;
+        _world.Loses = (_, to, message) => to.Node == owners[1] && (OrderWorld.IsAppend(message) || message is ReplicaMergeRequest);
         _world.Run(owners[0], "persist k").ShouldBe("1");
         Pass(40);
         _world.Trace.ShouldContain(one => one.From.Role == ActorRole.Expiry && one.Message is GatewayGetRequest);
@@ -250,7 +249,7 @@ public sealed class ExpiryTests
         Pass(8);
         Sizes(Stored).ShouldAllBe(bytes => bytes < 200);
 
-        void Execute(string line) => new Transactions.TestTransaction(_world, Nodes[0], "db0", _world.Random.NextUInt64()).Execute(line);
+        void Execute(string line) => new TestTransaction(_world, Nodes[0], "db0", _world.Random.NextUInt64()).Execute(line);
 
         string[] Reported() =>
             [.. _world.Trace.Select(one => one.Message).OfType<KeyExpired>().Select(one => System.Text.Encoding.UTF8.GetString(one.Key.Name.Span)).Distinct()];

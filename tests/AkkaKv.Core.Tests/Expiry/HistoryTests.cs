@@ -2,7 +2,6 @@ using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Tests.Harness;
-using AkkaKv.Core.Tests.Transactions;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Tests.Expiry;

@@ -2,8 +2,6 @@ using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Tests.Harness;
-using AkkaKv.Core.Tests.Ordering;
-using AkkaKv.Core.Tests.Transactions;
 
 namespace AkkaKv.Core.Tests.Expiry;
 
@@ -81,9 +79,6 @@ public sealed class UnwatchedChangeTests
 
         _world.Loses = (_, _, _) => false;
         Array.ForEach([_world.Nodes[0], _world.Nodes[2]], node => _world.Connect(node, Reporter));
-        ReportsDuring(10);
-        _world.Get(_world.Nodes[0], OrderWorld.Key, new RequestOptions(R: 3)).Error.ShouldBeNull();
-        _world.Advance(TimeSpan.FromSeconds(1));
 
         Reports().ShouldBe(["k"]);
     }

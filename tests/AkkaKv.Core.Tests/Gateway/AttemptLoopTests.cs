@@ -15,7 +15,7 @@ public sealed class AttemptLoopTests
     [Theory]
     [InlineData("{y}b", true)]
     [InlineData("{x}b", false)]
-    public void Only_a_transaction_on_several_registers_goes_to_a_primary(string second, bool isForwarded) =>
+    public void Only_a_transaction_on_several_registers_goes_to_a_leader(string second, bool isForwarded) =>
         LoopOf(default, OptionsOn("strong:b", "{x}a", second)).Next.MayForward.ShouldBe(isForwarded);
 
     [Fact]
@@ -111,12 +111,11 @@ public sealed class AttemptLoopTests
     public void A_repeated_read_holds_the_keys_that_earlier_attempts_have_used()
     {
         AttemptLoop loop = LoopOf(new() { OnlyReads = true }, OnKeys);
-        loop.Next.IsOptimistic.ShouldBeTrue();
 
         loop.OnFailure(new(TransactionErrors.Conflict) { Used = OptionsOn("db0", "c", "a").Keys }, TimeSpan.Zero);
 
         loop.Next.Keys.Select(key => key.NameText).ShouldBe(["a", "b", "c"]);
-        (loop.Next.IsOptimistic, loop.Next.IsRepeated).ShouldBe((false, true));
+        loop.Next.IsRepeated.ShouldBeTrue();
     }
 
     [Fact]

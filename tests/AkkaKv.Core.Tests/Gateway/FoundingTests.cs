@@ -1,11 +1,11 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Leaders;
 using AkkaKv.Core.Recovery;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Tests.Harness;
-using AkkaKv.Core.Tests.Ordering;
 
 namespace AkkaKv.Core.Tests.Gateway;
 
@@ -27,18 +27,19 @@ public sealed class FoundingTests
     [Fact]
     public void Trials_store_nothing()
     {
-        var world = new TestWorld(nodes: 5, votes: true, isFounded: true);
+        TestWorld world = OrderWorld.Of(nodes: 5);
 
         Try(world).Failure.ShouldBeNull();
 
-        world.Trace.ShouldContain(sent => sent.Message is RegisterVoteRequest);
+        world.Trace.ShouldContain(sent => sent.Message is LeaderRequests);
         world.Trace.ShouldNotContain(sent => sent.Message is StoreWriteRequest);
     }
 
     [Fact]
-    public void A_trial_fails_while_the_votes_are_late()
+    public void A_trial_fails_while_the_logs_are_silent()
     {
-        var world = new TestWorld(votes: true, isFounded: true) { Loses = static (from, to, message) => message is RegisterVoteResponse && from != to };
+        TestWorld world = OrderWorld.Of(nodes: 3);
+        world.Loses = static (_, _, message) => message is LeaderResponses;
         Try(world).Failure.ShouldNotBeNull().Code.ShouldBe(KvErrorCode.QuorumNotReached);
 
         world.Loses = static (_, _, _) => false;

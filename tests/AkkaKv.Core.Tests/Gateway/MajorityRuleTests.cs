@@ -6,9 +6,8 @@ using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Tests.Harness;
-using AkkaKv.Core.Tests.Transactions;
 using AkkaKv.Core.Versions;
-using static AkkaKv.Core.Tests.Ordering.OrderWorld;
+using static AkkaKv.Core.Tests.Harness.OrderWorld;
 
 namespace AkkaKv.Core.Tests.Gateway;
 
@@ -147,11 +146,11 @@ public sealed class MajorityRuleTests
     [Fact]
     public void The_rule_of_a_new_cluster_costs_no_message_and_no_write()
     {
-        // The messages between nodes and the stored writes of SET, GET and a put in the release of format level 3.
-        (int, int)[] released = [(6, 3), (2, 0), (4, 3)];
+        // The messages between nodes and the stored writes of SET, GET and a put without any rule.
+        (int, int)[] usual = [(8, 6), (2, 0), (4, 3)];
 
-        CostsOf(MajorityRule.None).ShouldBe(released);
-        CostsOf(MajorityRule.Default).ShouldBe(released);
+        CostsOf(MajorityRule.None).ShouldBe(usual);
+        CostsOf(MajorityRule.Default).ShouldBe(usual);
 
         static (int, int)[] CostsOf(MajorityRule rule)
         {

@@ -3,14 +3,14 @@ using AkkaKv.Api;
 using AkkaKv.Api.Structures;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
-using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Leaders;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Tests.Harness;
-using AkkaKv.Core.Tests.Transactions;
+using AkkaKv.Core.Tests.Origins;
 using AkkaKv.Core.Versions;
-using static AkkaKv.Core.Tests.Ordering.OrderWorld;
+using static AkkaKv.Core.Tests.Harness.OrderWorld;
 
 namespace AkkaKv.Core.Tests.Gateway;
 
@@ -24,12 +24,14 @@ public sealed class RemovalTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_plain_delete_removes_the_value_of_a_delayed_transaction(bool isPrimaryCutOff)
+    public void A_plain_delete_removes_the_value_of_a_transaction_that_is_only_prepared(bool isLeaderCutOff)
     {
         NodeId[] owners = _world.CandidatesOf(Key);
-        var programs = new TestPrograms(_world) { Delays = (_, _, sent) => TestTransaction.VerbSentBy(sent) == TransactionVerb.DecideCommit };
-        programs.Run(owners[0], "set k 1;set j 2").ShouldBe("OK,OK");
-        if (isPrimaryCutOff)
+        string other = Enumerable.Range(0, 100).Select(at => $"j{at}")
+            .First(name => _world.CandidatesOf(EntryKey.FromText(Key.Bucket, name))[0] != owners[0]);
+        var programs = new TestPrograms(_world) { Delays = (_, _, sent) => OriginWorld.TasksOf(sent).Any(task => task is DecideTask) };
+        new TestTransaction(_world, _world.Nodes.Except(owners).First(), Key.Bucket, number: 1).Commit("set k 1", $"set {other} 2");
+        if (isLeaderCutOff)
             _world.Split(owners[0]);
 
         ulong delete = Delete(owners[2], Key, context: null);

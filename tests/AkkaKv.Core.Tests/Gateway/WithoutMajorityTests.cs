@@ -4,12 +4,14 @@ using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Hints;
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Ordering;
+using AkkaKv.Core.Leaders;
+using AkkaKv.Core.Raft;
 using AkkaKv.Core.Replica;
+using AkkaKv.Core.Replication;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Tests.Harness;
-using AkkaKv.Core.Tests.Ordering;
-using static AkkaKv.Core.Tests.Ordering.OrderWorld;
+using AkkaKv.Core.Tests.Origins;
+using static AkkaKv.Core.Tests.Harness.OrderWorld;
 
 namespace AkkaKv.Core.Tests.Gateway;
 
@@ -111,13 +113,13 @@ public sealed class WithoutMajorityTests
     public void A_fallback_gets_the_write_also_if_the_first_reachable_owner_has_not_voted()
     {
         TestWorld world = Of(nodes: 5, formats: FormatLevels.Newest);
-        (NodeId[] owners, NodeId primary) = (world.OwnersOf(Key), world.CandidatesOf(Key)[0]);
-        NodeId behind = owners.First(owner => owner != primary), origin = world.Nodes.Except(owners).First();
-        NodeId third = owners.Single(owner => owner != primary && owner != behind);
-        world.Run(primary, "set k old").ShouldBe("OK");
-        world.Loses = (from, to, _) => IsLink(from, to, origin, third) || IsLink(from, to, primary, behind);
+        (NodeId[] owners, NodeId leader) = (world.OwnersOf(Key), world.CandidatesOf(Key)[0]);
+        NodeId behind = owners.First(owner => owner != leader), origin = world.Nodes.Except(owners).First();
+        NodeId third = owners.Single(owner => owner != leader && owner != behind);
+        world.Run(leader, "set k old").ShouldBe("OK");
+        world.Loses = (from, to, _) => IsLink(from, to, origin, third) || IsLink(from, to, leader, behind);
         world.Disconnect(origin, third);
-        world.Disconnect(primary, behind);
+        world.Disconnect(leader, behind);
 
         world.Finish(Start(world, origin, "set k new", new(W: 3))).ShouldBe("OK");
 
@@ -129,7 +131,7 @@ public sealed class WithoutMajorityTests
     }
 
     [Fact]
-    public void A_new_cluster_refuses_commands_until_it_has_primaries_and_takes_puts()
+    public void A_new_cluster_refuses_commands_until_it_has_leaders_and_takes_puts()
     {
         TestWorld world = Of(nodes: 3, WithoutMajority.Refuse, FormatLevel.Baseline);
         NodeId node = world.Nodes[0];
@@ -146,18 +148,18 @@ public sealed class WithoutMajorityTests
     public void A_read_does_not_return_a_write_that_is_later_undone()
     {
         TestWorld world = Of(nodes: 3, WithoutMajority.Refuse, FormatLevels.Newest);
-        NodeId primary = world.CandidatesOf(Key)[0];
-        world.Run(primary, "set k a");
+        NodeId leader = world.CandidatesOf(Key)[0];
+        world.Run(leader, "set k a");
         List<(Address To, Message Message)> held = Hold(world, message => message is GatewayGetRequest { IsCommand: false });
-        ulong read = StartRead(world, primary);
-        world.Loses = (from, to, message) => from.Node != to.Node && message is AcceptsRequest or OrderVoteRequest or ReplicaMergeRequest;
-        world.Start(primary, CommandOf("append k b"));
+        ulong read = StartRead(world, leader);
+        world.Loses = (from, to, message) => from.Node != to.Node && message is RaftEnvelopes or ReplicaMergeRequest;
+        world.Start(leader, CommandOf("append k b"));
 
         world.Post(held.Single().To, held[0].Message);
         world.Run();
-        world.Split(primary);
+        world.Split(leader);
 
-        Finish(world, read).ShouldBe(Refused);
+        Finish(world, read).ShouldBe("a");
         world.Run(world.CandidatesOf(Key)[1], "append k c").ShouldBe("2");
     }
 
@@ -171,7 +173,7 @@ public sealed class WithoutMajorityTests
         ulong read = StartRead(world, node);
         world.Run(node, "set k b");
         (Address to, Message get) = held.Single();
-        held = Hold(world, message => message is OrderRequest { Operation.Overwrites: false });
+        held = Hold(world, message => OriginWorld.TasksOf(message).Any(task => task is StepsTask { Steps: [{ Operation.Overwrites: false }] }));
         world.Post(to, get);
         world.Run(node, "set k c");
         world.Run(node, "set k d");
@@ -183,7 +185,7 @@ public sealed class WithoutMajorityTests
     }
 
     [Fact]
-    public void A_value_that_was_read_outlives_the_write_of_a_deposed_primary()
+    public void A_value_that_was_read_outlives_the_write_of_a_deposed_leader()
     {
         TestWorld world = Of(nodes: 3, WithoutMajority.Refuse, FormatLevels.Newest);
         NodeId[] owners = world.CandidatesOf(Key);
@@ -194,19 +196,19 @@ public sealed class WithoutMajorityTests
         world.Split(owners[1]);
         world.Connect(owners[0], owners[2]);
         world.Advance(TimeSpan.FromSeconds(3));
-        // Read repair brings the first write to a majority, under its old ballot.
+        // Neither write has committed, and the read decides that for good.
         world.Get(owners[0], Key);
 
-        world.RunAll(owners[0], "get k").ShouldBe(["0a"]);
+        world.RunAll(owners[0], "get k").ShouldBe(["0"]);
 
-        world.Heal().ShouldBe(["0a"]);
+        world.Heal().ShouldBe(["0"]);
 
-        void WriteOnlyAt(NodeId primary, string command)
+        void WriteOnlyAt(NodeId leader, string command)
         {
             var cut = world.Loses;
             world.Loses = (from, to, message) => cut(from, to, message)
-                || (from.Node != to.Node && message is AcceptsRequest or OrderVoteRequest { Object.IsEmpty: false });
-            world.Run(primary, command).ShouldBe(nameof(KvOutcome.Indeterminate));
+                || RaftMessagesOf(message).Any(one => one is AppendRequest { Entries: [.., { Body.IsEmpty: false }] });
+            world.Run(leader, command).ShouldBe(nameof(KvOutcome.Indeterminate));
         }
     }
 
@@ -219,8 +221,8 @@ public sealed class WithoutMajorityTests
         NodeId node = world.CandidatesOf(Key)[1];
         world.RunAll(node, "get k");
 
-        CostOf("set k new").ShouldBe((6, 3));
-        CostOf("set k again").ShouldBe((6, 3));
+        CostOf("set k new").ShouldBe((8, 6));
+        CostOf("set k again").ShouldBe((8, 6));
         // One read in ten also repairs.
         Enumerable.Range(0, 3).Min(_ => CostOf("get k")).ShouldBe((2, 0));
 

@@ -6,8 +6,7 @@ using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Tests.Harness;
-using AkkaKv.Core.Tests.Transactions;
-using static AkkaKv.Core.Tests.Ordering.OrderWorld;
+using static AkkaKv.Core.Tests.Harness.OrderWorld;
 
 namespace AkkaKv.Core.Tests.Gateway;
 
@@ -33,6 +32,21 @@ public sealed class WritePolicyTests
         Put(other, Plain, "bob", options: IfUnchanged).Error.ShouldBeNull();
 
         _world.Heal(Plain).ShouldBe(["bob"]);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(5)]
+    public void A_command_sees_each_plain_write_of_a_bucket_with_its_own_N(int n)
+    {
+        _world = MajorityRuleTests.Found(MajorityRule.Default, "db0", new(N: n));
+
+        foreach (string key in Enumerable.Range(0, 20).Select(at => $"k{at}"))
+        {
+            _world.Wait<PutResponse>(_world.StartPut(_world.Nodes[0], EntryKey.FromText("db0", key), "5", options: OrderWorld.Unordered));
+            _world.RunAll(_world.Nodes[1], $"incr {key}").ShouldBe(["6"], key);
+        }
     }
 
     [Theory]

@@ -7,7 +7,6 @@ using AkkaKv.Core.Hints;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
 using AkkaKv.Core.Node;
-using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Reaping;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
@@ -27,9 +26,11 @@ internal sealed class TestWorld : IVirtualWorld
     private readonly VirtualRuntime _runtime;
     private readonly Dictionary<NodeId, VirtualProcess> _processes = [];
     private readonly Dictionary<ulong, Message> _replies = [];
+    private readonly Dictionary<NodeId, ClusterConfiguration?> _adopted = [];
     private readonly HashSet<(NodeId, NodeId)> _apart = [];
     private readonly Func<NodeId, NodeOptions> _options;
     private readonly RandomSource _sweepRandom = new(3);
+    private readonly bool _votes;
     private bool _isCollecting;
 
     public TestWorld(
@@ -48,9 +49,11 @@ internal sealed class TestWorld : IVirtualWorld
     {
         _runtime = new VirtualRuntime(this);
         Nodes = Enumerable.Range(1, nodes).Select(i => new NodeId($"node-{i}")).ToArray();
-        Topology = new RingTopology(1, partitions, n, Nodes.Select(node => new RingMember(node)).ToArray());
+        Topology = new RingTopology(1, partitions, n, Nodes.Select(node => new RingMember(node)).ToArray()) { Generation = 1 };
         Ring = RingSnapshot.Of(Topology);
         GatewayOptions options = gateway ?? new GatewayOptions { ContextSecret = "test"u8.ToArray(), Places = [] };
+        _votes = votes;
+        Configuration = isFounded ? Founded with { Generation = 1 } : null;
         _options = node => new NodeOptions(node, Topology, options, replica ?? new ReplicaOptions())
         {
             Hints = hints ?? new HintOptions(),
@@ -59,10 +62,7 @@ internal sealed class TestWorld : IVirtualWorld
             ExpiryInterval = expiryInterval,
             Transfer = transfer ?? new TransferOptions(),
             Votes = votes,
-            Configuration = isFounded
-                ? ConfigurationSteps.Found(TopologyActor.FirstOf(Topology), clusterId: 1, static _ => 0)
-                    with { Generation = options.UsesLog ? 1 : 0 }
-                : null,
+            Configuration = _adopted.GetValueOrDefault(node, Configuration),
             Watches = watches,
         };
         foreach (NodeId node in Nodes)
@@ -85,7 +85,7 @@ internal sealed class TestWorld : IVirtualWorld
     public RingTopology Topology { get; }
 
     /// <summary>That of a world that begins as founded; else null.</summary>
-    public ClusterConfiguration? Configuration => _options(Nodes[0]).Configuration;
+    public ClusterConfiguration? Configuration { get; }
 
     public RingSnapshot Ring { get; }
 
@@ -115,22 +115,18 @@ internal sealed class TestWorld : IVirtualWorld
     /// <summary>Decides which messages are lost.</summary>
     public Func<Address, Address, Message, bool> Loses { get; set; } = (_, _, _) => false;
 
-    /// <summary>Each owner proposes the strong requests of its own clients, as it does when their primary has failed.</summary>
-    public bool AvoidsPrimaries { get; init; }
-
-    /// <summary>Gives each step of a transaction its own message, so that a test can lose or delay a single one.</summary>
-    public bool SplitsSteps { get; set; } = true;
-
     public int RequestsUnderWay => _processes.Values.Sum(static process => process.CountOf(ActorRole.Request));
 
     /// <summary>The number of timers of requests, without those of long-lived actors.</summary>
     public int TimersUnderWay => _processes.Values.Sum(static process => process.TimersOf(ActorRole.Request));
 
+    private ClusterConfiguration Founded => ConfigurationSteps.Found(TopologyActor.FirstOf(Topology), clusterId: 1, static _ => 0);
+
     /// <summary>The owners of a key in order of preference.</summary>
     public NodeId[] OwnersOf(EntryKey key) =>
         [.. Ring.OwnersOf(Ring.PartitionOf(StoreKey.Of(key.Bucket, key.Name.Span)))];
 
-    /// <summary>The owners of a key in the order in which they try to be its primary.</summary>
+    /// <summary>The owners of a key in the order in which they try to lead its log.</summary>
     public NodeId[] CandidatesOf(EntryKey key) => PrimaryOrder.Of(OwnersOf(key));
 
     public long PageMemoryOf(NodeId node) => _processes[node].Shared<Core.Pages.PageStore>().Sum(static pages => pages.MemoryBytes);
@@ -243,10 +239,16 @@ internal sealed class TestWorld : IVirtualWorld
     }
 
     /// <summary>Adopts a topology on the given nodes, or on all, as if it had been decided.</summary>
+    /// <remarks>A node that votes also keeps it through a restart. Its logs stay those of the first generation.</remarks>
     public void Adopt(RingTopology topology, params NodeId[] nodes)
     {
         foreach (NodeId node in nodes.Length == 0 ? Nodes : nodes)
+        {
+            if (_votes && topology.IsFounded)
+                Post(new Address(node, ActorRole.Groups, 0), new ConfigurationResponse(_adopted[node] = ConfigurationOf(topology)));
             Post(new Address(node, ActorRole.RingManager, 0), new RingTopologyAdopted(topology));
+        }
+
         Run();
     }
 
@@ -255,6 +257,7 @@ internal sealed class TestWorld : IVirtualWorld
         epoch, Topology.Partitions, Topology.ReplicaCount, [.. members.Select(number => new RingMember(Nodes[number - 1]))])
     {
         SecondMembers = second?.Select(number => new RingMember(Nodes[number - 1])).ToArray(),
+        Generation = Topology.Generation,
     };
 
     public static Address MembershipOf(NodeId node) => new(node, ActorRole.Membership, 0);
@@ -277,27 +280,25 @@ internal sealed class TestWorld : IVirtualWorld
     // Lost with the process that it is sent to.
     internal void Enqueue(Address from, Address to, Message message)
     {
-        Message[] parts = message switch
-        {
-            StepsRequest batch when SplitsSteps => [.. batch.Steps.Select(step => batch with { Steps = [step] })],
-            StepsResponse batch when SplitsSteps => [.. batch.Results.Select(done => batch with { Results = [done] })],
-            _ => [],
-        };
-        if (parts.Length > 1)
-        {
-            Array.ForEach(parts, part => Enqueue(from, to, part));
-            return;
-        }
-
         VirtualProcess? target = _processes.GetValueOrDefault(to.Node);
         _runtime.Soon(() =>
         {
-            if (AvoidsPrimaries && message is ProposerRequest located)
-                Post(located.ReplyTo, new ProposerResponse(Primary: null, Nodes.ToHashSet()));
-            else if (target is not { IsOver: true } && !Loses(from, to, message))
+            if (target is not { IsOver: true } && !Loses(from, to, message))
                 Deliver(from, to, message);
         });
     }
+
+    private ClusterConfiguration ConfigurationOf(RingTopology ring) => Founded with
+    {
+        Epoch = ring.Revision,
+        RingEpoch = ring.Epoch,
+        Members = ring.Members,
+        Datacenters = ring.Datacenters,
+        Formats = new ClusterFormats(ring.Formats, ring.Formats, ring.Epoch, ring.OwnersEpoch),
+        Floors = ring.Floors,
+        Buckets = ring.Buckets,
+        Generation = ring.Generation,
+    };
 
     private void Deliver(Address from, Address to, Message message)
     {

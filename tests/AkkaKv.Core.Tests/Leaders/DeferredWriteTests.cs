@@ -1,8 +1,6 @@
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Tests.Harness;
-using AkkaKv.Core.Tests.Ordering;
 using AkkaKv.Core.Tests.Origins;
-using AkkaKv.Core.Tests.Transactions;
 using AkkaKv.Core.Transactions;
 using AkkaKv.Core.Versions;
 

@@ -2,7 +2,6 @@ using AkkaKv.Api;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Tests.Harness;
-using AkkaKv.Core.Tests.Ordering;
 using AkkaKv.Core.Tests.Origins;
 
 namespace AkkaKv.Core.Tests.Leaders;

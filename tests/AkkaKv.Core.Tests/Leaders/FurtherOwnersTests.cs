@@ -1,7 +1,6 @@
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Tests.Harness;
-using AkkaKv.Core.Tests.Ordering;
 using AkkaKv.Core.Tests.Origins;
 
 namespace AkkaKv.Core.Tests.Leaders;

@@ -1,13 +1,12 @@
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Groups;
-using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Leaders;
 using AkkaKv.Core.Raft;
 using AkkaKv.Core.Replication;
 using AkkaKv.Core.Tests.Harness;
-using AkkaKv.Core.Tests.Ordering;
 using AkkaKv.Core.Tests.Origins;
+using AkkaKv.Core.Transactions;
 
 namespace AkkaKv.Core.Tests.Leaders;
 

@@ -6,9 +6,7 @@ using AkkaKv.Core.Raft;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Replication;
 using AkkaKv.Core.Tests.Harness;
-using AkkaKv.Core.Tests.Ordering;
 using AkkaKv.Core.Tests.Origins;
-using AkkaKv.Core.Tests.Transactions;
 using AkkaKv.Core.Transactions;
 using AkkaKv.Core.Versions;
 

@@ -2,8 +2,6 @@ using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Leaders;
 using AkkaKv.Core.Tests.Harness;
-using AkkaKv.Core.Tests.Ordering;
-using AkkaKv.Core.Tests.Transactions;
 using AkkaKv.Core.Transactions;
 
 namespace AkkaKv.Core.Tests.Origins;

@@ -6,8 +6,6 @@ using AkkaKv.Core.Leaders;
 using AkkaKv.Core.Raft;
 using AkkaKv.Core.Replication;
 using AkkaKv.Core.Tests.Harness;
-using AkkaKv.Core.Tests.Ordering;
-using AkkaKv.Core.Tests.Transactions;
 using AkkaKv.Core.Transactions;
 
 namespace AkkaKv.Core.Tests.Origins;

@@ -4,8 +4,6 @@ using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Leaders;
 using AkkaKv.Core.Tests.Harness;
-using AkkaKv.Core.Tests.Ordering;
-using AkkaKv.Core.Tests.Transactions;
 using AkkaKv.Core.Transactions;
 
 namespace AkkaKv.Core.Tests.Origins;
@@ -43,7 +41,7 @@ public sealed class OneGroupTests
     [Fact]
     public void A_script_is_one_request_and_one_response()
     {
-        var scripts = new TestPrograms(World, usesLog: true);
+        var scripts = new TestPrograms(World);
 
         scripts.Run(Follower, "incr a;!rpush q x;incr newkey").ShouldBe("1,1");
 
@@ -90,7 +88,7 @@ public sealed class OneGroupTests
     [Fact]
     public void A_script_runs_once_when_its_leader_dies_after_the_commit()
     {
-        var scripts = new TestPrograms(World, usesLog: true)
+        var scripts = new TestPrograms(World)
         {
             Delays = (from, to, message) => message is LeaderResponses && from.Node == Leader && to.Node != Leader,
         };

@@ -6,12 +6,10 @@ using AkkaKv.Core.Groups;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Leaders;
 using AkkaKv.Core.Tests.Harness;
-using AkkaKv.Core.Tests.Ordering;
-using AkkaKv.Core.Tests.Transactions;
 
 namespace AkkaKv.Core.Tests.Origins;
 
-/// <summary>A <see cref="TestWorld"/> whose commands and transactions use the replicated logs.</summary>
+/// <summary>A <see cref="TestWorld"/> whose nodes know the leaders of all logs.</summary>
 internal sealed class OriginWorld
 {
     private readonly GroupMap _groups;
@@ -20,7 +18,7 @@ internal sealed class OriginWorld
     /// <param name="bucket">The settings of the bucket db0; null for the defaults.</param>
     public OriginWorld(int nodes, BucketDefaults? bucket = null, int loops = 1, TransactionLimits? limits = null)
     {
-        var gateway = new GatewayOptions { ContextSecret = "test"u8.ToArray(), Places = [], UsesLog = true, Gateways = loops };
+        var gateway = new GatewayOptions { ContextSecret = "test"u8.ToArray(), Places = [], Gateways = loops };
         gateway = bucket is null ? gateway : gateway with { Buckets = new Dictionary<string, BucketDefaults> { ["db0"] = bucket } };
         gateway = gateway with { Transactions = limits ?? gateway.Transactions };
         World = new TestWorld(nodes, gateway: gateway, votes: true, isFounded: true);
@@ -52,8 +50,7 @@ internal sealed class OriginWorld
     /// <summary>A node that leads none of these keys.</summary>
     public NodeId OtherThanLeadersOf(params string[] keys) => World.Nodes.Except(keys.Select(LeaderOf)).First();
 
-    public TestTransaction Begin(NodeId node) =>
-        new(World, node, "db0", ++_lastNumber, isRepeated: false) { Coordinator = ActorRole.Origin };
+    public TestTransaction Begin(NodeId node) => new(World, node, "db0", ++_lastNumber, isRepeated: false);
 
     /// <summary>The node stops for good, and the others notice.</summary>
     public void Kill(NodeId node) => World.Split(node);

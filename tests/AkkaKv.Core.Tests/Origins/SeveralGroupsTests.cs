@@ -5,8 +5,6 @@ using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Leaders;
 using AkkaKv.Core.Replication;
 using AkkaKv.Core.Tests.Harness;
-using AkkaKv.Core.Tests.Ordering;
-using AkkaKv.Core.Tests.Transactions;
 using AkkaKv.Core.Topology;
 using AkkaKv.Core.Transactions;
 
@@ -198,7 +196,7 @@ public sealed class SeveralGroupsTests
     [Fact]
     public void Scripts_with_the_same_keys_in_opposite_orders_do_not_abort()
     {
-        var scripts = new TestPrograms(World, usesLog: true) { Delays = (_, _, message) => message is LeaderRequests };
+        var scripts = new TestPrograms(World) { Delays = (_, _, message) => message is LeaderRequests };
         List<string> first = scripts.Start(_cluster.LeaderOf(_a), $"incr {_a};incr {_b}");
         List<string> second = scripts.Start(_cluster.LeaderOf(_b), $"incr {_b};incr {_a}");
 

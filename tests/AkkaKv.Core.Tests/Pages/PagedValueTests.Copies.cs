@@ -5,7 +5,7 @@ using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Pages;
 using AkkaKv.Core.Ring;
-using AkkaKv.Core.Tests.Ordering;
+using AkkaKv.Core.Tests.Harness;
 
 namespace AkkaKv.Core.Tests.Pages;
 

@@ -3,6 +3,7 @@ using AkkaKv.Api;
 using AkkaKv.Api.Structures;
 using AkkaKv.Core.Hints;
 using AkkaKv.Core.Replica;
+using AkkaKv.Core.Tests.Harness;
 
 namespace AkkaKv.Core.Tests.Pages;
 
@@ -41,7 +42,7 @@ public sealed partial class PagedValueTests
     [Fact]
     public void An_owner_that_has_missed_a_plain_value_fetches_it_for_a_new_expiry()
     {
-        _world.Loses = (_, to, message) => message is HintStoreRequest || (to.Node == Owners[2] && message is OrderVoteRequest);
+        _world.Loses = (_, to, message) => message is HintStoreRequest || (to.Node == Owners[2] && OrderWorld.IsAppend(message));
         Run($"set k {new string('v', 100_000)}");
         _world.Loses = static (_, _, message) => message is HintStoreRequest;
 

@@ -4,7 +4,7 @@ using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Pages;
-using AkkaKv.Core.Tests.Ordering;
+using AkkaKv.Core.Tests.Harness;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Tests.Pages;

@@ -8,7 +8,6 @@ using AkkaKv.Core.Pages;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Tests.Harness;
-using AkkaKv.Core.Tests.Ordering;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Tests.Pages;
@@ -152,20 +151,16 @@ public sealed partial class PagedValueTests(ITestOutputHelper output)
         RequireAgreement();
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void A_large_value_stays_writable_with_a_cut_link_to_an_owner_that_is_behind(bool isThirdOwnerDown)
+    [Fact]
+    public void A_large_value_stays_writable_with_a_cut_link_to_an_owner_that_is_behind()
     {
         _world = WorldOf(5, new PageOptions { WholeHintBytesMax = 0 });
         Fill(500, "hset", "field# value");
         Cut(Owners[0], Owners[1]);
         Run("hset k missed value");
-        if (isThirdOwnerDown)
-            Array.ForEach([.. _world.Nodes.Where(node => node != Owners[2])], node => Cut(node, Owners[2]));
         Rest();
 
-        _world.Nodes.Where(node => node != Owners[2]).Select(node => _world.Run(node, "hincrbyfloat k sum 1")).ShouldBe(["1", "2", "3", "4"]);
+        _world.Nodes.Select(node => _world.Run(node, "hincrbyfloat k sum 1")).ShouldBe(["1", "2", "3", "4", "5"]);
     }
 
     [Fact]

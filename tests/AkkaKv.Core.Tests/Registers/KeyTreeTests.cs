@@ -1,7 +1,7 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Registers;
-using AkkaKv.Core.Tests.Ordering;
+using AkkaKv.Core.Tests.Harness;
 using AkkaKv.Core.Tests.Structures;
 using AkkaKv.Core.Versions;
 using static AkkaKv.Core.Tests.Registers.RegisterWorld;
@@ -105,7 +105,7 @@ public sealed partial class KeyTreeTests
     // Every content passes through the codec.
     private static string Run(ref RegisterContent content, long version, StrongStep[] steps, string? command = null)
     {
-        var call = new RegisterRequest(StoreKey.Of(Bucket, "{t}"u8), new(Bucket, steps), Owner.Start + (10 * version), false, 0, default)
+        var call = new RegisterRequest(StoreKey.Of(Bucket, "{t}"u8), new(Bucket, steps), Owner.Start + (10 * version), false)
         {
             Operation = command is null ? null : OrderWorld.CommandOf(command),
         };

@@ -1,7 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Tests.Harness;
-using AkkaKv.Core.Tests.Ordering;
 using static AkkaKv.Core.Tests.Registers.RegisterWorld;
 
 namespace AkkaKv.Core.Tests.Registers;
@@ -17,13 +16,13 @@ public sealed class LockWaitTests
 
     [Theory]
     [MemberData(nameof(Ranks))]
-    public void Waiters_cause_no_votes_and_a_release_wakes_only_the_next(int rank)
+    public void Waiters_cause_no_entries_and_a_release_wakes_only_the_next(int rank)
     {
         Acquire("holder");
         ulong first = Queue(rank, "first"), second = Queue(rank, "second");
         _world.Trace.Clear();
         _world.Advance(TimeSpan.FromSeconds(3));
-        _world.Trace.Count(sent => sent.Message is RegisterVoteRequest or RegisterRequest or RegisterResponse).ShouldBe(0);
+        _world.Trace.Count(sent => OrderWorld.IsAppend(sent.Message) || sent.Message is RegisterResponse).ShouldBe(0);
 
         Release("holder");
 
@@ -39,15 +38,17 @@ public sealed class LockWaitTests
         _world.Advance(TimeSpan.FromSeconds(1));
         _world.Reply<RegisterResponse>(wait).ShouldBeNull();
 
-        _world.Advance(TimeSpan.FromMilliseconds(11));
 
-        (HasTurn(wait), _world.Rounds().Prepares).ShouldBe((true, 1));
+        // The lease is one percent longer at the leader, which looks at its sleepers every 20 ms.
+        _world.Advance(TimeSpan.FromMilliseconds(10 + 20));
+
+        HasTurn(wait).ShouldBeTrue();
     }
 
     [Theory]
     [InlineData(2)]
     [InlineData(3)]
-    public void A_wait_survives_the_loss_of_the_primary(int rank)
+    public void A_wait_survives_the_loss_of_the_leader(int rank)
     {
         Acquire("holder");
         ulong wait = Queue(rank, "waiter");

@@ -11,7 +11,7 @@ namespace AkkaKv.Core.Tests.Registers;
 /// <summary>A HiLo sequence whose partition has lost most copies may be an old one, or be missing.</summary>
 public sealed class LostSequenceTests
 {
-    private readonly TestWorld _world = OfProposers();
+    private readonly TestWorld _world = OrderWorld.Of(nodes: 3);
     private string _bucket = HiLoSequences.Bucket;
 
     [Theory]
@@ -53,9 +53,8 @@ public sealed class LostSequenceTests
 
     private void RaiseFloors(bool isOfLoss)
     {
-        var partition = (ulong)_world.Ring.PartitionOf(StoreKey.Of(_bucket, "key"u8));
         foreach (NodeId node in _world.Nodes)
-            _world.Post(new Address(node, ActorRole.Replica, partition), new FloorsRaised(new(1_000_000, 0, 0)) { IsOfLoss = isOfLoss });
+            _world.Post(new Address(node, ActorRole.Groups, 0), new FloorsRaised(new(1_000_000, 0, 0)) { IsOfLoss = isOfLoss });
         _world.Run();
     }
 

@@ -1,6 +1,6 @@
+using AkkaKv.Core.Raft;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Tests.Harness;
-using AkkaKv.Core.Tests.Ordering;
 using static AkkaKv.Core.Tests.Registers.RegisterWorld;
 
 namespace AkkaKv.Core.Tests.Registers;
@@ -17,20 +17,21 @@ public sealed class PagedRegisterTests
     }
 
     [Fact]
-    public void An_accept_carries_the_change_of_a_large_list()
+    public void An_entry_carries_the_change_of_a_large_list()
     {
         _world.Trace.Clear();
 
         Run(3, "rpush key last").ShouldBe(":3001\r\n");
 
-        _world.Trace.Select(sent => sent.Message).OfType<RegisterVoteRequest>().Max(vote => vote.Object.Length).ShouldBeInRange(1, 512);
+        _world.Trace.SelectMany(sent => OrderWorld.RaftMessagesOf(sent.Message)).OfType<AppendRequest>()
+            .SelectMany(append => append.Entries).Max(entry => entry.Body.Length).ShouldBeInRange(1, 512);
     }
 
     [Theory]
     [InlineData(0)]
     [InlineData(1)]
     [InlineData(2)]
-    public void An_owner_that_has_missed_changes_fetches_them_before_it_counts(int behind)
+    public void An_owner_that_has_missed_changes_gets_them_before_it_counts(int behind)
     {
         _world.Split(_world.Nodes[_nodes[behind]]);
         Run(3, "rpush key a").ShouldBe(":3001\r\n");

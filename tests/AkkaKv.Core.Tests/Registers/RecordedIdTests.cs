@@ -1,8 +1,7 @@
 using AkkaKv.Api;
+using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Tests.Harness;
-using AkkaKv.Core.Tests.Ordering;
-using AkkaKv.Core.Tests.Transactions;
 using AkkaKv.Core.Versions;
 using static AkkaKv.Core.Tests.Registers.RegisterWorld;
 
@@ -43,13 +42,12 @@ public sealed class RecordedIdTests
     }
 
     [Fact]
-    public void A_request_from_a_node_that_has_leapt_before_the_proposer_forgets_no_id()
+    public void A_request_from_a_node_that_has_leapt_before_the_leader_forgets_no_id()
     {
-        var sent = _world.Trace.Last(static one => one.Message is RegisterRequest);
-        var call = (RegisterRequest)sent.Message;
-        call = call with { Request = call.Request with { Id = "new" }, NowMillis = call.NowMillis + TimeSpan.MillisecondsPerHour };
+        int leapt = _world.Ranked()[1];
+        _world.ClockOf = node => _world.WallNow + _world.Now + TimeSpan.FromHours(node == _world.Nodes[leapt] ? 1 : 0);
 
-        _world.Wait<RegisterResponse>(_world.Ask(sent.To, caller => call with { ReplyTo = caller })).Result.IsSuccess.ShouldBeTrue();
+        _world.Execute(leapt, Put("a"), "new").IsSuccess.ShouldBeTrue();
 
         KnowsFirstId().ShouldBeTrue();
     }
@@ -75,7 +73,7 @@ public sealed class RecordedIdTests
     [Fact]
     public void Ids_move_to_the_tree_and_add_no_key()
     {
-        var call = (RegisterRequest)_world.Trace.Last(static one => one.Message is RegisterRequest).Message;
+        var call = new RegisterRequest(StoreKey.Of(Bucket, "key"u8), new(Bucket, [Put("a")]), _world.WallNow.ToUnixTimeMilliseconds(), false);
         RegisterContent content = RegisterContent.Empty with
         {
             Ids = [.. Enumerable.Range(0, 300).Select(id => new RecordedId($"{id}", (ulong)id, call.NowMillis, new byte[id % 3]))],
@@ -83,7 +81,7 @@ public sealed class RecordedIdTests
 
         RegisterContent after = RecordedIds.Move(content, call, recent: default, new(OrderBallot.Writer, 1));
 
-        (after.Tree.IsEmpty, after.Tree.HasKeys).ShouldBe((false, false));
+        (after.Tree.Entries.Count == 0, after.Tree.HasKeys).ShouldBe((false, false));
         content.Ids.ShouldAllBe(id => after.IdOf(id.Id)!.StepsHash == id.StepsHash && after.IdOf(id.Id)!.Result.Length == id.Result.Length);
     }
 

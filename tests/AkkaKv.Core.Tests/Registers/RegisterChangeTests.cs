@@ -7,7 +7,7 @@ namespace AkkaKv.Core.Tests.Registers;
 
 public sealed class RegisterChangeTests
 {
-    private readonly TestWorld _world = OfProposers();
+    private readonly TestWorld _world = OrderWorld.Of(nodes: 3);
 
     [Fact]
     public void Keys_with_one_tag_change_together_or_not_at_all()
@@ -102,7 +102,7 @@ public sealed class RegisterChangeTests
     {
         Acquire("a");
         _world.Advance(TimeSpan.FromSeconds(20));
-        _world.Restart(_world.Nodes[0]);
+        Array.ForEach(_world.Nodes, _world.Restart);
         Acquire("b").Succeeded.ShouldBeFalse();
         _world.Advance(TimeSpan.FromMilliseconds(10_100));
 

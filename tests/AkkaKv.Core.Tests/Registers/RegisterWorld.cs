@@ -13,9 +13,6 @@ internal static class RegisterWorld
 {
     public const string Bucket = "strong:test";
 
-    /// <summary>A founded cluster in which the node that a test asks is the proposer.</summary>
-    public static TestWorld OfProposers() => new(votes: true, isFounded: true) { AvoidsPrimaries = true };
-
     public static StrongStep Step(StepKind kind, string key = "key") => new(kind, Encoding.UTF8.GetBytes(key));
 
     public static StrongStep Put(string value, string key = "key") => Step(StepKind.Put, key) with { Value = Encoding.UTF8.GetBytes(value) };
@@ -23,15 +20,12 @@ internal static class RegisterWorld
     public static ulong Start(this TestWorld world, int node, StrongStep[] steps, string? id = null) =>
         world.Ask(world.Nodes[node], caller => new GatewayStrongRequest(new(Bucket, steps) { Id = id }, caller));
 
-    public static ulong Start(this TestWorld world, int node, StrongStep step, OrderedOperation operation) =>
+    public static ulong Start(this TestWorld world, int node, StrongStep step, CommandOperation operation) =>
         world.Ask(world.Nodes[node], caller => new GatewayStrongRequest(new(Bucket, [step]), caller) { Operation = operation });
 
     /// <summary>The owners of "key" in their order, and then the other nodes.</summary>
     public static int[] Ranked(this TestWorld world) =>
         [.. world.CandidatesOf(EntryKey.FromText(Bucket, "key")).Union(world.Nodes).Select(node => Array.IndexOf(world.Nodes, node))];
-
-    public static (long Prepares, long Accepts) Rounds(this TestWorld world) =>
-        (world.Counted.GetValueOrDefault(Counter.StrongPrepares), world.Counted.GetValueOrDefault(Counter.StrongAccepts));
 
     public static KvResult<StrongResult> Await(this TestWorld world, ulong call)
     {
@@ -46,8 +40,4 @@ internal static class RegisterWorld
     public static string Read(this TestWorld world, int node, string key = "key") => world.Execute(node, Step(StepKind.Get, key)).Text();
 
     public static string Text(this KvResult<StrongResult> result) => Encoding.UTF8.GetString(result.Value.Steps[0].Value.Span);
-
-    /// <summary>The node gets no requests for votes. It still gossips, so the others believe that it is up.</summary>
-    public static void Silence(this TestWorld world, int node) =>
-        world.Loses = (_, to, message) => to.Node == world.Nodes[node] && message is RegisterVoteRequest or GatewayOfferRequest;
 }

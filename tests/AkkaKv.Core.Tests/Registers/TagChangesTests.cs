@@ -99,7 +99,7 @@ public sealed class TagChangesTests
 
     private KvResult<StrongResult> Run(NameRetention retention, params StrongStep[] steps)
     {
-        var call = new RegisterRequest(StoreKey.Of(Bucket, "{t}"u8), new(Bucket, steps), Owner.Start + (10 * ++_version), false, 0, default)
+        var call = new RegisterRequest(StoreKey.Of(Bucket, "{t}"u8), new(Bucket, steps), Owner.Start + (10 * ++_version), false)
         {
             Retention = retention,
         };

@@ -1,7 +1,6 @@
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Tests.Harness;
-using AkkaKv.Core.Tests.Ordering;
 
 namespace AkkaKv.Core.Tests.Replica;
 
@@ -13,7 +12,7 @@ public sealed class PatchedRecordTests
         TestWorld world = OrderWorld.Of(nodes: 3);
         NodeId[] owners = world.CandidatesOf(OrderWorld.Key);
         world.Run(owners[0], $"set k {new string('v', 100_000)}").ShouldBe("OK");
-        world.Stores[owners[2]].Holds = true;
+        world.Loses = (_, to, message) => to.Node == owners[2] && to.Role == ActorRole.Replica && message is StoreWriteResponse;
         world.Trace.Clear();
         world.Run(owners[0], "append k x").ShouldBe("100001");
 
@@ -21,6 +20,6 @@ public sealed class PatchedRecordTests
         world.Run();
 
         world.Trace.Where(sent => sent.To.Node == owners[2]).Select(sent => sent.Message).OfType<StoreWriteRequest>()
-            .Select(write => write.Object.Length > 100_000).ShouldBe([false, true]);
+            .Where(write => write.Space == StoreSpace.Objects).Select(write => write.Object.Length > 100_000).ShouldBe([false, true]);
     }
 }

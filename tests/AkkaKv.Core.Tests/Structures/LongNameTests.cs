@@ -4,7 +4,6 @@ using AkkaKv.Core.Pages;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Structures;
 using AkkaKv.Core.Tests.Harness;
-using AkkaKv.Core.Tests.Ordering;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Tests.Structures;

@@ -7,7 +7,7 @@ using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Structures;
-using AkkaKv.Core.Tests.Ordering;
+using AkkaKv.Core.Tests.Harness;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Tests.Structures;

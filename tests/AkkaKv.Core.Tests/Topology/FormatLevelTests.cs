@@ -19,7 +19,6 @@ public sealed class FormatLevelTests
         world.Advance(new TopologyOptions().PollInterval * 0.9);
 
         world.Alive.Select(world.RingOf).ShouldAllBe(ring => ring.Formats == FormatLevels.Newest && ring.Epoch == 2 && ring.OwnersEpoch == 1);
-        world.Wanted.Values.ShouldAllBe(wanted => !wanted.AdmitsPreviousRelease);
     }
 
     [Fact]
@@ -46,15 +45,6 @@ public sealed class FormatLevelTests
         Upgrade(world, 3);
         world.Alive.Select(world.RingOf).ShouldAllBe(ring => ring.Formats == FormatLevels.Newest && ring.OwnersEpoch == 1);
     }
-
-    [Theory]
-    [InlineData(FormatLevel.Baseline, false)]
-    [InlineData(FormatLevel.ParallelCommits, false)]
-    [InlineData(FormatLevel.PromptReaping, false)]
-    [InlineData(FormatLevel.OneProtocol, true)]
-    [InlineData(FormatLevels.Newest, false)]
-    public void The_previous_release_may_connect_only_at_its_own_level(FormatLevel level, bool isAdmitted) =>
-        Founded(level).Wanted.Values.ShouldAllBe(wanted => wanted.AdmitsPreviousRelease == isAdmitted);
 
     [Fact]
     public void The_report_of_a_member_that_has_stopped_does_not_count()

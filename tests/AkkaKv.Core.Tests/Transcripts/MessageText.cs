@@ -37,7 +37,6 @@ internal static class MessageText
         GatewayOfferRequest => "would you make a write?",
         GatewayOfferResponse => "I would",
         RequestEnded => null,
-        _ when OrderText.Of(message) is { } words => words,
         ReplicaReadRequest { TakesVersion: true } => "which version do you hold?",
         ReplicaReadResponse { IsFromIndex: true } done => $"my index has version {done.Digest >> 48:x4}",
         ReplicaReadRequest => "what do you hold?",

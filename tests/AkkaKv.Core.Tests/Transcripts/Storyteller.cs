@@ -6,13 +6,13 @@ using AkkaKv.Core.AntiEntropy;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Hints;
-using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Reaping;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Tests.Harness;
-using AkkaKv.Core.Tests.Ordering;
-using AkkaKv.Core.Tests.Transactions;
+using AkkaKv.Core.Tests.Origins;
+using AkkaKv.Core.Tests.Registers;
+using AkkaKv.Core.Transactions;
 
 namespace AkkaKv.Core.Tests.Transcripts;
 
@@ -28,16 +28,15 @@ namespace AkkaKv.Core.Tests.Transcripts;
 /// <c>ring EPOCH N,N,… [also=N,N,…] [on=N,N,…]</c> (adopts a ring of nodes, by number, on all or some nodes);
 /// <c>listen</c> (shows gossip too, from here on); <c>mute NODE</c> (loses its gossip, keeps its connections);
 /// <c>restart NODE</c> (its membership); <c>members NODE</c>; <c>decide NODE NAME VALUE</c> (a proposal; all nodes vote);
-/// <c>ordering NODES</c> (a cluster with ordered writes); <c>command NODE WORDS</c> (of Redis, on the key k);
-/// <c>scripting NODES</c> (a cluster that has run a transaction, and shows only those); <c>script NODE COMMANDS</c>;
-/// <c>die NODE before VERB</c> (loses its messages from that step of a transaction on).
+/// <c>logs NODES</c> (a cluster with leaders; shows only requests on its logs); <c>command NODE WORDS</c> (of Redis, on the key k);
+/// <c>transaction NODE COMMAND;COMMAND…</c>; <c>strong NODE KEY VALUE</c>; <c>die NODE before TASK</c> (loses its messages from its first
+/// task of that type on).
 /// </remarks>
 internal sealed class Storyteller
 {
     private TestWorld _world = new();
     private CausalContext? _context;
-    private TestPrograms? _programs;
-    private readonly TransactionText _transactions = new();
+    private OriginWorld? _logs;
     private bool _listens;
     private readonly Dictionary<ulong, string> _requests = [];
     private ulong _nextRepair = 900_000;
@@ -79,22 +78,17 @@ internal sealed class Storyteller
         return said.ToString();
     }
 
-    private string? TextOf(Message message, Address to) => _programs is not null
-        ? _transactions.Of(message) ?? (to.Role == ActorRole.Caller ? OrderText.Of(message) : null)
+    private string? TextOf(Message message, Address to) => _logs is not null
+        ? LogText.Of(message)
         : MessageText.Of(message, to) ?? (_listens && !IsTwin(to) ? GossipText.Of(message, _world.Nodes) : null);
 
-    private void FoundForScripts(int nodes)
-    {
-        _programs = new TestPrograms(_world = OrderWorld.Of(nodes));
-        Array.ForEach(_world.Nodes, node => _programs.Run(node, "set k 0;set b 0"));
-        _world.Trace.Clear();
-    }
+    private void Commit(NodeId node, string[] commands) => _logs!.Begin(node).Start(TransactionAction.Commit, commands);
 
-    private void Die(NodeId node, TransactionVerb verb)
+    private void Die(NodeId node, string task)
     {
         bool isDead = false;
-        _programs!.Delays = (from, to, message) => (from.Node == node || to.Node == node)
-            && (isDead |= TestTransaction.VerbSentBy(message) == verb);
+        _world.Loses = (from, to, message) => (from.Node == node || to.Node == node)
+            && (isDead |= OriginWorld.TasksOf(message).Any(one => one.GetType().Name == task));
     }
 
     // The actors of all partitions receive the same messages; show only the gateway's.
@@ -107,11 +101,11 @@ internal sealed class Storyteller
         switch (words[0])
         {
             case "cluster": _world = new TestWorld(int.Parse(words[1], CultureInfo.InvariantCulture), reaping: ReapingOf(words)); break;
-            case "ordering": _world = OrderWorld.Of(int.Parse(words[1], CultureInfo.InvariantCulture)); break;
+            case "logs": _world = (_logs = new OriginWorld(int.Parse(words[1], CultureInfo.InvariantCulture))).World; break;
             case "command": _world.Start(new NodeId(words[1]), OrderWorld.CommandOf(string.Join(' ', words[2..]))); break;
-            case "scripting": FoundForScripts(int.Parse(words[1], CultureInfo.InvariantCulture)); break;
-            case "script": _programs!.Start(new NodeId(words[1]), string.Join(' ', words[2..])); break;
-            case "die": Die(new NodeId(words[1]), Enum.Parse<TransactionVerb>(words[3])); break;
+            case "transaction": Commit(new NodeId(words[1]), string.Join(' ', words[2..]).Split(';')); break;
+            case "strong": _world.Start(Array.IndexOf(_world.Nodes, new NodeId(words[1])), [RegisterWorld.Put(words[3], words[2])]); break;
+            case "die": Die(new NodeId(words[1]), words[3]); break;
             case "put": Put(words); break;
             case "get": Ask(words[1], caller => new GatewayGetRequest(KeyOf(words[2]), OptionsOf(words), caller)); break;
             case "delete": Ask(words[1], caller =>
@@ -211,7 +205,7 @@ internal sealed class Storyteller
     {
         if (from != to || to.Role is ActorRole.Reaper or ActorRole.Reaping)
             return Name(from);
-        return to.Role is ActorRole.Gateway or ActorRole.Hints ? "client" : $"{to.Node} host";
+        return to.Role is ActorRole.Gateway or ActorRole.Hints or ActorRole.Origin ? "client" : $"{to.Node} host";
     }
 
     // Requests are numbered in the order in which they appear in the story.

@@ -9,10 +9,10 @@ public sealed class DirectCallTests
 {
     [Theory]
     [InlineData(ActorRole.Origin, true)]
-    [InlineData(ActorRole.Transactions, false)]
+    [InlineData(ActorRole.Gateway, false)]
     public async Task Only_the_origin_replies_before_the_call_returns(ActorRole role, bool isAtOnce)
     {
-        await using TestNode node = NodeWithLog("a");
+        await using TestNode node = NodeOf("a");
         node.Runtime.Spawn(role, 0, () => new ScriptActor((context, message) => context.Send(((Question)message).ReplyTo, new Answer(7))));
         node.Runtime.Start();
 
@@ -29,7 +29,7 @@ public sealed class DirectCallTests
     [Fact]
     public async Task The_messages_of_a_call_after_a_turn_leave_without_further_input()
     {
-        await using TestNode a = NodeWithLog("a", "b"), b = NodeWithLog("b", "a");
+        await using TestNode a = NodeOf("a", "b"), b = NodeOf("b", "a");
         var receiver = new CollectingActor(1);
         var release = new TaskCompletionSource<Address>(TaskCreationOptions.RunContinuationsAsynchronously);
         a.Runtime.Spawn(ActorRole.Groups, 0, () => new ScriptActor((context, message) => context.Send(b.At(ActorRole.Groups, 0), message)));
@@ -57,8 +57,8 @@ public sealed class DirectCallTests
         }
     }
 
-    private static TestNode NodeWithLog(string name, params string[] peers) =>
-        new(name, peers, options => options with { UsesLog = true, RunCallersAsynchronously = false });
+    private static TestNode NodeOf(string name, params string[] peers) =>
+        new(name, peers, options => options with { RunCallersAsynchronously = false });
 
     private static Task<Message> Ask(TestNode node, ActorRole role) => ((INodeRuntime)node.Runtime)
         .TryAskAtOnce(node.At(role, 0), 0, static (_, to) => new Question(1, to), default, out ValueTask<Message> reply)

@@ -8,11 +8,7 @@ internal sealed class ObservedCommands(ICommandStore inner, Func<string, Task> b
 {
     public bool IsWatched => inner.IsWatched;
 
-    public bool IsUpgraded => inner.IsUpgraded;
-
     public TransactionLimits TransactionLimits => inner.TransactionLimits;
-
-    public bool UsesLog => inner.UsesLog;
 
     public async ValueTask<KvResult<CommandReply>> RunAsync(EntryKey key, byte[][] command, bool isResp3, RequestOptions options)
     {

@@ -1,13 +1,13 @@
 using System.Buffers;
 using AkkaKv.Api;
 using AkkaKv.Core.Groups;
-using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Leaders;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Raft;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Replication;
+using AkkaKv.Core.Transactions;
 using AkkaKv.Wire.Codec;
 
 namespace AkkaKv.Wire.Tests.Codec;

@@ -1,11 +1,11 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Groups;
-using AkkaKv.Core.Holds;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Leaders;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Raft;
 using AkkaKv.Core.Replication;
+using AkkaKv.Core.Transactions;
 
 namespace AkkaKv.Wire.Tests.Codec;
 

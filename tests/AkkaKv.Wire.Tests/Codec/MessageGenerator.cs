@@ -7,18 +7,15 @@ using AkkaKv.Core.Eviction;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Hints;
 using AkkaKv.Core.Histories;
-using AkkaKv.Core.Holds;
 using AkkaKv.Core.Ids;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
 using AkkaKv.Core.Operations;
-using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Pages;
 using AkkaKv.Core.Reaping;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
-using AkkaKv.Core.Runs;
 using AkkaKv.Core.Topology;
 using AkkaKv.Core.Transactions;
 using AkkaKv.Core.Transfer;
@@ -50,7 +47,6 @@ internal sealed partial class MessageGenerator(ulong seed)
             Draft = g.Random.NextUInt64(), OfIndex = g.Flip(), Start = g.Random.Next(1 << 30), Count = g.Random.Next(1 << 30), BytesMax = g.Random.Next(1 << 30),
             Source = g.Flip() ? null : new NodeId("source"),
         },
-        g => new DraftCopyRequest(g.Key(), g.Random.NextUInt64() | 1, g.Flip(), g.Random.NextUInt64(), g.Reply()),
         g => new PageFetchResponse(g.Random.NextUInt64(), g.Flip()) { Snapshot = g.Random.NextUInt64(), Content = g.Bytes(3000), Digests = g.Bytes(300) },
         g => new ReplicaViewRequest(
             g.Key(), new(g.Epoch(), g.Flip(), g.Flip(), g.Maybe(() => new PartQuery("/a"))), [Sender], [new(g.Name())], g.Random.NextUInt64(), g.Reply(), g.Epoch()),
@@ -128,36 +124,8 @@ internal sealed partial class MessageGenerator(ulong seed)
         g => new TopologyNews(g.Configuration()),
         g => new TopologyPollRequest(g.Epoch(), g.Flip(), g.Reply()),
         g => new TopologyPollResponse(Sender, 1_000 + (long)(g.Random.NextUInt64() >> 17), g.Random.Next(1_000), g.Random.NextUInt64(), g.Work()) { Workers = g.Maybe(g.Need) },
-        g => g.WithOperation(new RegisterRequest(Register, g.Strong(), g.Random.Next(int.MaxValue), g.Flip(), g.Random.NextUInt64(), g.Reply()) { StartBy = new TimeSpan(g.Random.Next(int.MaxValue)) }),
+        g => g.SnapshotRead(),
         g => new RegisterResponse(g.Flip() ? g.Error() : new StrongResult(g.Flip(), [g.Step(), g.Step()]), g.Random.NextUInt64()),
-        g => g.RegisterVote((VoteKind)g.Random.Next(3)),
-        g => new RegisterVoteResponse(g.Random.NextUInt64(), (RegisterOutcome)g.Random.Next(6), g.Random.NextUInt64(), g.Random.NextUInt64(), g.Maybe(g.Content)),
-        g => new OrderRequest(g.Route(), g.Key(), g.Operation(), 1 + g.Random.Next(15), g.Term(), new TimeSpan(g.Epoch()), g.Random.NextUInt64()) { NeedsEachDatacenter = g.Flip() },
-        g => new OrderResponse(g.Route(), g.Random.NextUInt64(), g.Flip() ? default(KvResult<OperationResult>?) : g.Result(), new TimeSpan(g.Epoch())),
-        g => new OrderVoteRequest(g.Key(), VoteKind.Accept, g.Term(), g.Bytes(3000), g.Random.NextUInt64(), g.Reply(), g.Epoch()) { UsesReserve = true },
-        g => new OrderVoteRequest(g.Key(), (VoteKind)g.Random.Next(3), g.Term(), g.Bytes(3000), g.Random.NextUInt64(), g.Reply(), g.Epoch()) { KnownVersion = g.Random.NextUInt64() },
-        g => new OrderVoteResponse(g.Random.NextUInt64(), (RegisterOutcome)g.Random.Next(6), g.Term()) { Object = g.Bytes(3000), Version = g.Random.NextUInt64(), IsRefilling = g.Flip(), Keys = g.Flip() ? g.Random.NextUInt64() : 0 },
-        g => new BatchRequest([.. Enumerable.Range(0, 1 + g.Random.Next(3)).Select(_ => new OrderRequest(new(Sender, new("b")), g.Key(), g.Operation(), 2, g.Term(), new TimeSpan(g.Epoch()), g.Random.NextUInt64()))], g.Flip()),
-        g => new BatchResponse(g.Random.NextUInt64(), g.Random.Next(257)),
-        g => new ProgramRequest(g.Key(), (uint)g.Term(), g.Bytes(300), g.Random.NextUInt64(), g.Reply()) { BeganTicks = g.Random.Next(999), IsRepeated = g.Flip(), UnrecordedUntil = new TimeSpan(g.Random.Next(999)) },
-        g => new ProgramResponse(g.Random.NextUInt64(), (ProgramState)g.Random.Next(6), g.Bytes(300), new TimeSpan(g.Random.Next(999))),
-        g => new ConsentRequest(g.Random.NextUInt64(), g.Random.NextUInt64(), new DecisionId(g.Random.NextUInt64(), g.Random.NextUInt64()), g.Bytes(300), g.Reply()) { HasWideQuorum = g.Flip() },
-        g => new StepsRequest([.. new[] { g.Transaction(), g.Transaction() }.SelectMany(step => Enumerable.Repeat(step, 1 + g.Random.Next(2))).Select(step => new OrderRequest(new(Sender, new("b")), g.Key(), step, 2, g.Term(), new TimeSpan(g.Epoch()), g.Random.NextUInt64()))], g.Reply()),
-        g => new StepsResponse([new(g.Random.NextUInt64(), Result: null), new(g.Random.NextUInt64(), (KvResult<OperationResult>)new OperationResult(g.Bytes(30)))], new TimeSpan(g.Epoch())),
-        g => new ConsentResponse(g.Random.NextUInt64(), g.Random.NextUInt64(), g.Flip()),
-        g => new HoldNotice(g.Holder(), g.Key(), (HoldEvent)g.Random.Next(3), g.Random.Next(9)),
-        g => new AcceptsRequest([.. Enumerable.Range(0, 1 + g.Random.Next(3)).Select(_ => new Accept(g.Key(), g.Bytes(300), g.Random.NextUInt64(), (uint)g.Term(), g.Random.NextUInt64()))], g.Epoch(), g.Reply()),
-        g => new AcceptsResponse([g.Random.NextUInt64(), g.Random.NextUInt64()]),
-        g => new CommandsDone([new(g.Random.NextUInt64(), OperationResult.Stored), new(g.Random.NextUInt64(), new(g.Bytes(30)))], new TimeSpan(g.Epoch())),
-        g => new BatchDecided(g.Random.NextUInt64(), g.Random.Next(257)),
-        g => new CopiesRequest([new(g.Key(), g.Flip()), new(g.Key(), g.Flip())], g.Epoch(), g.Random.NextUInt64(), g.Reply()),
-        g => new CopiesResponse(g.Reply().Node, g.Random.NextUInt64(), 1 + g.Random.Next(256), [new((uint)g.Term(), g.Flip(), g.Random.NextUInt64(), g.Bytes(300)), default]),
-        g => new PrimaryRequest(g.Route(), g.Flip(), g.Random.NextUInt64()),
-        g => new PrimaryResponse(g.Route(), g.Random.NextUInt64(), (PrimaryAnswer)g.Random.Next(6), g.Reply().Node, g.Term(), new TimeSpan(g.Epoch())),
-        g => new PreVoteRequest(g.Term(), g.Random.NextUInt64(), g.Reply()),
-        g => new PreVoteResponse(g.Random.NextUInt64(), g.Flip(), g.Term(), g.Flip() ? null : g.Reply().Node) { IsFull = g.Flip() },
-        g => new Detour(g.Reply().Node, g.Reply().Node, new OrderVoteRequest(g.Key(), VoteKind.Accept, g.Term(), g.Bytes(3000), g.Random.NextUInt64(), g.Reply(), g.Epoch())),
-        g => new TermEnded(g.Reply().Node, g.Term()),
         g => new LogPartRequest(new("b", g.Bytes(100), g.Flip()), g.Mark(), 1 + g.Random.Next(2000), (long)g.Term(), g.Random.NextUInt64(), g.Reply()),
         g => new LogPartResponse(g.Random.NextUInt64(), g.Flip() ? null : new LogPart([.. g.Versions().Select(one => new LoggedKey(one.Key, g.Mark().Next))], g.Mark())
         {
@@ -202,45 +170,20 @@ internal sealed partial class MessageGenerator(ulong seed)
         return Flip() ? request with { Steps = [Flip() ? acquire : wait] } : request with { Steps = Flip() ? [put] : [put, put], Id = Maybe(() => "id") };
     }
 
-    private RegisterRequest WithOperation(RegisterRequest call) => call with
+    private RegisterSnapshotRequest SnapshotRead()
     {
-        Operation = call.Request is { Steps: [{ Kind: StepKind.Put }], Id: null } ? new CommandOperation([Bytes(9), Bytes(30)], Flip())
-            : Flip() ? null
-            : Transaction(),
-    };
+        var page = new StrongStep(StepKind.Get, Register.Name) { Part = new PartQuery { Snapshot = $"{Random.NextUInt64():x16}node-2" } };
+        return new(Register, new StrongRequest(Register.Bucket, [page]) { ObjectBytesMax = Epoch() }, Reply());
+    }
 
     private StepResult Step() => new(Epoch())
     {
         Value = Bytes(300), ContentType = Maybe(Name), WrittenAt = Instant(), ExpiresAt = Instant(), Holder = Maybe(Name), Waiters = Random.Next(256), Keys = [Bytes(9)],
     };
 
-    private RegisterVoteRequest RegisterVote(VoteKind kind) => new(
-        Register, kind, (ulong)Epoch() + (1 << 16), (ulong)Random.Next(1 << 16), kind == VoteKind.Accept ? Content() : null, Random.NextUInt64(), Reply(), Epoch());
-
     private ulong Term() => 1 + (Random.NextUInt64() >> 33);
 
-    private OrderRoute Route() => new(Reply().Node, Reply().Node, Flip() ? null : Reply().Node);
-
-    private TransactionId Holder() => new(Reply() with { Role = ActorRole.Transactions }, Random.NextUInt64(), Epoch());
-
-    private TransactionOperation Transaction() => new((TransactionVerb)Random.Next((int)TransactionVerb.OpenRecord), Holder())
-    {
-        Commands = [new CommandOperation([Bytes(9), Bytes(30)], Flip())], ReadsMajority = Flip(), Version = Random.NextUInt64(),
-        Decision = new(Random.NextUInt64(), Term()), Keys = [Key(), Register], Waited = new TimeSpan(Epoch()),
-        HasOtherKeys = Flip(), IsWoken = Flip(), IsPinned = Flip(), IsWide = Flip(),
-    };
-
-    private OrderedOperation Operation() => Random.Next(4) switch
-    {
-        0 => new WriteOperation(Content() with { Yields = Flip() }, Vector(), (WriteRequirement)Random.Next(2)),
-        1 => new CommandOperation([Bytes(9), Bytes(30)], Flip()),
-        _ => Transaction(),
-    };
-
-    private KvResult<OperationResult> Result() => Flip() ? Error() : new OperationResult(Bytes(300))
-    {
-        Change = Flip() ? null : KeyEventKind.Delete, Seen = Vector(), Siblings = Random.Next(9), SiblingsReplaced = Random.Next(9), IsStructured = Flip(),
-    };
+    private TransactionId Holder() => new(Reply() with { Role = ActorRole.Origin }, Random.NextUInt64(), Epoch());
 
     private DateTimeOffset? Instant() => Flip() ? null : DateTimeOffset.FromUnixTimeMilliseconds(1 + Random.Next(1 << 30));
 

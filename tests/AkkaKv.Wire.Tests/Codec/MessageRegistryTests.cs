@@ -8,7 +8,7 @@ namespace AkkaKv.Wire.Tests.Codec;
 
 public sealed class MessageRegistryTests
 {
-    private static readonly ActorRole[] RolesOfPartitions = [ActorRole.Replica, ActorRole.Hints, ActorRole.Reaper, ActorRole.Order];
+    private static readonly ActorRole[] RolesOfPartitions = [ActorRole.Replica, ActorRole.Hints, ActorRole.Reaper];
 
     [Fact]
     public void Every_message_of_the_envelope_has_one_registration()
@@ -68,8 +68,7 @@ public sealed class MessageRegistryTests
         foreach (Message message in OneOfEachType())
         {
             MessageRegistration registration = MessageRegistry.Of(message);
-            Message carried = message is Detour detour ? detour.Carried : message;
-            StoreKey? key = carried.GetType().GetProperty("Key")?.GetValue(carried) switch
+            StoreKey? key = message.GetType().GetProperty("Key")?.GetValue(message) switch
             {
                 StoreKey own => own,
                 DeadKey dead => dead.Key,

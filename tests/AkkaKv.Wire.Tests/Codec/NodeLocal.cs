@@ -5,12 +5,11 @@ using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Directories;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Hints;
-using AkkaKv.Core.Holds;
 using AkkaKv.Core.Ids;
+using AkkaKv.Core.Intents;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
 using AkkaKv.Core.Operations;
-using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Reaping;
 using AkkaKv.Core.Recovery;
 using AkkaKv.Core.Registers;
@@ -33,7 +32,7 @@ internal static class NodeLocal
         typeof(StoreReadRequest), typeof(StoreReadResponse), typeof(StoreWriteRequest), typeof(StoreWriteResponse), typeof(StoreReserveDotsRequest), typeof(StoreReserveDotsResponse),
         typeof(PeersAdmitted), typeof(CeilingChanged),
         typeof(NextProgramsRequest), typeof(NextProgramsResponse), typeof(ProgramEnded),
-        typeof(TransactionRequest), typeof(TransactionResponse), typeof(TransactionAborted), typeof(DraftCall), typeof(IntentAbandoned), typeof(IntentDue), typeof(SettleRequest), typeof(SettleResponse),
+        typeof(TransactionRequest), typeof(TransactionResponse), typeof(TransactionAborted), typeof(DraftCall), typeof(IntentDue), typeof(SettleRequest), typeof(SettleResponse),
         typeof(StoreRemoveRequest), typeof(StoreSyncEnded), typeof(StoreScanRequest), typeof(StoreScanResponse), typeof(StoreLogRequest), typeof(StoreLogResponse),
         typeof(HintsStatusRequest), typeof(HintsStatusResponse), typeof(ReapStatusRequest), typeof(ReapStatusResponse), typeof(ReplicaForgetRequest), typeof(ReplicaForgetResponse),
         typeof(RequestEnded), typeof(DiskWasFull), typeof(WriteHandBack), typeof(RingNewer), typeof(RingConfirmed), typeof(RingAdoptedByAll),
@@ -60,12 +59,12 @@ internal static class NodeLocal
         typeof(ClearStepRequest), typeof(ClearStepResponse), typeof(TreeDiscard), typeof(ReplicaHealResponse),
         typeof(ForegroundLatency), typeof(RepairStartRequest), typeof(RepairStatusRequest), typeof(RepairStatusResponse), typeof(AntiEntropyStatusRequest), typeof(AntiEntropyStatusResponse),
         typeof(ExchangeDelayed), typeof(StoreRecordDamaged), typeof(GatewayScanRequest), typeof(ScanResponse),
-        typeof(GatewayStrongRequest), typeof(VotingAllowed), typeof(RaiseFloorsRequest), typeof(FloorsRaised),
+        typeof(GatewayStrongRequest), typeof(RaiseFloorsRequest), typeof(FloorsRaised),
         typeof(BucketEditRequest), typeof(BucketEditResponse),
         typeof(StoreKeyDescribed), typeof(ListingResponse),
         typeof(StoreDueRequest), typeof(StoreDueResponse), typeof(StoreRecordExamined), typeof(StoreEvictionDue), typeof(SpaceChanged),
         typeof(ReplicaExpireRequest), typeof(ReplicaExpireResponse), typeof(ExpiriesWanted),
         typeof(OrderedRun), typeof(GatewayRunRequest), typeof(GatewayRunResponse),
-        typeof(OrderedCall), typeof(GatewayOperationRequest), typeof(GatewayOperationResponse), typeof(OwnVoteLost), typeof(RecoveryStatusRequest), typeof(RecoveryStatusResponse),
+        typeof(OrderedCall), typeof(GatewayOperationRequest), typeof(GatewayOperationResponse), typeof(RecoveryStatusRequest), typeof(RecoveryStatusResponse),
     ];
 }

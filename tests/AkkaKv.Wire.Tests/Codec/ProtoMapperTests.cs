@@ -29,7 +29,8 @@ public sealed class ProtoMapperTests
             .ShouldContain("IndexQuery.View is 0 to");
 
     [Fact]
-    public void A_missing_part_is_a_format_error() => ErrorOf(new() { HoldNotice = new() }).ShouldContain("HoldNotice.Holder is set");
+    public void A_missing_part_is_a_format_error() =>
+        ErrorOf(new() { LogPartRequest = new() }).ShouldContain("LogPartRequest.Keys is set");
 
     private static string ErrorOf(V1.Envelope envelope) =>
         Should.Throw<WireFormatException>(() => MessageRegistry.Find(envelope.BodyCase)!.Read(envelope, MessageGenerator.Sender)).Message;

@@ -36,7 +36,7 @@ public sealed partial class ReasonTests
     [Fact]
     public void The_reader_makes_its_own_sentence_of_the_facts()
     {
-        foreach (MethodInfo method in ReasonTable.All.Values)
+        foreach (MethodInfo method in SentKinds)
         {
             Reason reason = Make(method, FactsOf(method));
             V1.EpochWork sent = Sent(reason);
@@ -83,6 +83,9 @@ public sealed partial class ReasonTests
     }
 
     private static Reason Make(MethodInfo method, object[] facts) => (Reason)method.Invoke(null, facts)!;
+
+    private static IEnumerable<MethodInfo> SentKinds => new[] { typeof(NodeReasons), typeof(TransferReasons), typeof(ComparisonReasons) }
+        .SelectMany(type => type.GetMethods(BindingFlags.Public | BindingFlags.Static | BindingFlags.DeclaredOnly));
 
     private static object[] FactsOf(MethodInfo method) => [.. method.GetParameters().Select((parameter, i) =>
         parameter.ParameterType == typeof(string) ? $"Text{i}"

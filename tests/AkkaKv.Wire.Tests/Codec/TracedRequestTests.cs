@@ -1,5 +1,8 @@
 using System.Diagnostics;
+using AkkaKv.Core.Groups;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Leaders;
+using AkkaKv.Core.Raft;
 using AkkaKv.Core.Replica;
 using AkkaKv.Wire.Codec;
 using AkkaKv.Wire.Frames;
@@ -11,10 +14,10 @@ namespace AkkaKv.Wire.Tests.Codec;
 public sealed class TracedRequestTests
 {
     [Fact]
-    public void A_batch_of_accepts_keeps_the_trace_of_each()
+    public void The_requests_to_a_leader_keep_the_trace_of_each()
     {
-        var accept = new Accept(StoreKey.Of("b", "k"u8), new byte[] { 1 }, Includes: 0, Term: 1, Ticket: 1);
-        var batch = new AcceptsRequest([accept, accept], Epoch: 1, new Address(MessageGenerator.Sender, ActorRole.Batches, 0));
+        var request = new LeaderRequest(new LogName(1, 0), Term: 1, new LogRequestId(1, 1, 1), new LocateTask(Suspects: false));
+        var batch = new LeaderRequests([request, request], new Address(MessageGenerator.Sender, ActorRole.Origin, 0));
 
         Decoded(Encoded(new TracedRequest(batch, Parent: default) { ItemParents = [default, Parent] }))
             .ShouldBeOfType<TracedRequest>().ItemParents.ShouldBe([default, Parent]);

@@ -9,14 +9,12 @@ using AkkaKv.Core.Buckets;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Hints;
-using AkkaKv.Core.Holds;
 using AkkaKv.Core.Ids;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Reaping;
 using AkkaKv.Core.Recovery;
-using AkkaKv.Core.Ordering;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
@@ -69,31 +67,20 @@ public sealed class WireCodecTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void A_step_of_a_batch_keeps_its_need_for_each_datacenter()
-    {
-        StepsRequest batch = Enumerable.Range(0, MessageGenerator.KindCount).Select(new MessageGenerator(1).OfKind).OfType<StepsRequest>().First();
-        batch.Steps[0] = batch.Steps[0] with { NeedsEachDatacenter = true };
-
-        WireCodec.Instance.TryDecode(MessageGenerator.Sender, Encode(batch, ActorRole.Batches, 0), out Received received).ShouldBeTrue();
-
-        ((StepsRequest)received.Message).Steps[..2].Select(step => (step.W, step.NeedsEachDatacenter)).ShouldBe([(2, true), (2, false)]);
-    }
-
-    [Fact]
     public void Messages_that_share_a_frame_come_back_in_their_order()
     {
         var generator = new MessageGenerator(1);
         Message[] sent = [.. Enumerable.Range(0, 2_000).Select(_ => generator.Next()).Where(WireCodec.Instance.Packs)];
         var frame = new System.Buffers.ArrayBufferWriter<byte>();
         foreach (Message message in sent)
-            WireCodec.Instance.Pack(MessageGenerator.Sender, ActorRole.Order, 300, message, frame);
+            WireCodec.Instance.Pack(MessageGenerator.Sender, ActorRole.Groups, 300, message, frame);
 
         List<Received> received = [];
         for (ReadOnlySpan<byte> rest = frame.WrittenSpan; !rest.IsEmpty;)
             received.Add(WireCodec.Instance.Unpack(MessageGenerator.Sender, ref rest));
 
         received.Count.ShouldBeGreaterThan(100);
-        received.Select(one => (one.Role, one.Number, TextOf(one.Message))).ShouldBe(sent.Select(one => (ActorRole.Order, 300UL, TextOf(one))));
+        received.Select(one => (one.Role, one.Number, TextOf(one.Message))).ShouldBe(sent.Select(one => (ActorRole.Groups, 300UL, TextOf(one))));
     }
 
     [Fact]
@@ -156,14 +143,10 @@ public sealed class WireCodecTests(ITestOutputHelper output)
     [Fact]
     public void An_error_keeps_its_cause()
     {
-        KvError[] errors =
-        [
-            StrongErrors.Recovering("node-2"), TransactionErrors.NeedsPieces,
-            RequestErrors.Expired(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch), StrongErrors.NotOwner("node-2"),
-        ];
-        errors.Select(error => error.Cause).ShouldBe(Enum.GetValues<KvErrorCause>(), ignoreOrder: true);
+        KvErrorCause[] causes = Enum.GetValues<KvErrorCause>();
 
-        errors.Select(error => GatewayMessages.FromProto(GatewayMessages.ToProto(error with { Detail = "" })).Cause).ShouldBe(errors.Select(error => error.Cause));
+        causes.Select(cause => GatewayMessages.FromProto(GatewayMessages.ToProto(NodeErrors.NoRing() with { Cause = cause })).Cause)
+            .ShouldBe(causes);
     }
 
     [Fact]

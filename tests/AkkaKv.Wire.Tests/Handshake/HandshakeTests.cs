@@ -7,7 +7,9 @@ namespace AkkaKv.Wire.Tests.Handshake;
 
 public sealed class HandshakeTests
 {
-    private static readonly Hello FromB = new(1, 3, "c", "b", "a", 256, MessageClass.Bulk, 0xAB);
+    private const int Now = Hello.ProtocolVersion;
+
+    private static readonly Hello FromB = new(Now, Now + 1, "c", "b", "a", 256, MessageClass.Bulk, 0xAB);
 
     [Fact]
     public void Both_sides_words_come_back()
@@ -29,17 +31,6 @@ public sealed class HandshakeTests
             Should.Throw<WireFormatException>(() => HandshakeCodec.ReadHello(Written(buffer => HandshakeCodec.Write(hello, buffer))))
                 .Message.ShouldEndWith("must be UTF-8 without control characters; found other text.");
         }
-    }
-
-    [Fact]
-    public void A_node_with_logs_and_one_without_refuse_each_other()
-    {
-        var a = new Hello(Hello.ProtocolVersion, Hello.ProtocolVersion, "c", "a", "b", 256, MessageClass.Data);
-        Hello b = HandshakeCodec.ReadHello(Written(buffer => HandshakeCodec.Write(a with { Node = "b", ExpectedPeer = "a", UsesLog = true }, buffer)));
-
-        a.RefusalOf(b).ShouldStartWith("b runs with AKKAKV_INTERNAL_LOG=1, and a without it.");
-        b.RefusalOf(a).ShouldBe(a.RefusalOf(b));
-        b.RefusalOf(a with { UsesLog = true }).ShouldBeNull();
     }
 
     [Fact]
@@ -86,47 +77,36 @@ public sealed class HandshakeTests
     [Fact]
     public void What_fits_is_not_refused()
     {
-        var a = new Hello(2, 4, "c", "a", "b", 256, MessageClass.Bulk, FromB.ClusterId);
+        var a = new Hello(Now + 1, Now + 2, "c", "a", "b", 256, MessageClass.Bulk, FromB.ClusterId);
         a.RefusalOf(FromB).ShouldBeNull();
-        (a with { ProtocolMin = 4 }).RefusalOf(FromB).ShouldNotBeNull().ShouldContain("Upgrade the older node");
+        (a with { ProtocolMin = Now + 2 }).RefusalOf(FromB).ShouldNotBeNull().ShouldContain("Upgrade the older node");
         (a with { Node = "x" }).RefusalOf(FromB).ShouldNotBeNull().ShouldContain("Correct the member list of b");
     }
 
     [Fact]
     public void Clusters_are_told_apart_by_their_ids_once_both_know_theirs()
     {
-        var a = new Hello(1, 2, "c", "a", "b", 256, MessageClass.Bulk, 0xCD);
+        var a = new Hello(Now, Now, "c", "a", "b", 256, MessageClass.Bulk, 0xCD);
         a.RefusalOf(FromB).ShouldNotBeNull().ShouldContain("wrong cluster: a belongs to cluster 'c' with the id 00000000000000cd");
-        (a with { ClusterId = 0, ProtocolMax = 11 }).RefusalOf(FromB with { ProtocolMin = 10, ProtocolMax = 10 }).ShouldBeNull();
+        (a with { ClusterId = 0 }).RefusalOf(FromB).ShouldBeNull();
         a.RefusalOf(FromB with { ClusterId = 0 }).ShouldBeNull();
         a.RefusalOf(FromB with { ClusterId = 0xCD }).ShouldBeNull();
     }
 
     [Theory]
-    [InlineData(true, 0xAB, 10, 10, 0xAB, null)]
-    [InlineData(true, 0xAB, 9, 10, 0, null)]
-    [InlineData(true, 0xAB, 9, 9, 0xAB, "Upgrade the older node")]
-    [InlineData(false, 0xAB, 9, 10, 0xAB, "Upgrade the older node")]
-    [InlineData(false, 0xAB, 10, 10, 0xAB, "Upgrade the older node")]
-    [InlineData(true, 0, 10, 10, 0xAB, null)]
-    [InlineData(true, 0, 9, 10, 0, null)]
-    [InlineData(true, 0, 9, 10, 0xAB, "Stop all members")]
-    [InlineData(true, 0, 9, 9, 0, "Stop all members")]
-    public void The_previous_release_is_welcome_only_at_level_5(bool isAdmitted, ulong id, int otherMin, int otherMax, ulong otherId, string? refusal)
+    [InlineData(0xAB, 9, 9, 0xAB)]
+    [InlineData(0xAB, 9, 10, 0)]
+    [InlineData(0xAB, 10, 10, 0xAB)]
+    [InlineData(0, 10, 10, 0xAB)]
+    [InlineData(0, 9, 10, 0)]
+    public void An_earlier_release_is_refused_with_the_way_to_upgrade(ulong id, int otherMin, int otherMax, ulong otherId)
     {
-        var a = new Hello(Hello.ProtocolMinOf(isAdmitted), Hello.ProtocolVersion, "c", "a", "b", 256, MessageClass.Bulk, id);
+        var a = new Hello(Now, Now, "c", "a", "b", 256, MessageClass.Bulk, id);
 
         string? said = a.RefusalOf(FromB with { ProtocolMin = otherMin, ProtocolMax = otherMax, ClusterId = otherId });
 
-        (said ?? "welcome").ShouldContain(refusal ?? "welcome");
-    }
-
-    [Fact]
-    public void Two_nodes_speak_the_newest_version_that_both_know()
-    {
-        var a = new Hello(1, 2, "c", "a", "b", 256, MessageClass.Bulk);
-        a.VersionWith(FromB with { ProtocolMax = 1 }).ShouldBe(1);
-        a.VersionWith(FromB).ShouldBe(2);
+        said.ShouldNotBeNull().ShouldStartWith("b runs an earlier release");
+        said.ShouldContain("Stop all members");
     }
 
     private static byte[] Written(Action<FrameBuffer> write)
