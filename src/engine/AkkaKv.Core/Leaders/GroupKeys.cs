@@ -136,8 +136,11 @@ internal sealed class GroupKeys
     private void ReadMajority(IActorContext context, OpenRequest request, StoreKey key)
     {
         request.OpenReads = request.OpenReads.GetValueOrDefault() + 1;
-        var read = new MajorityRead(key, ReplicaOf(context, key), OtherReplicasOf(context, key), _group.Majority, request);
-        context.Spawn(ActorRole.Request, read);
+        Address[] others = OtherReplicasOf(context, key);
+
+        // A request asks for more holders if the plain writes of its bucket are on fewer owners than a majority.
+        int needed = Math.Max(_group.Majority, Math.Min(request.Request.W, 1 + others.Length));
+        context.Spawn(ActorRole.Request, new MajorityRead(key, ReplicaOf(context, key), others, needed, request));
     }
 
     private Address[] OtherReplicasOf(IActorContext context, StoreKey key)

@@ -14,7 +14,7 @@ internal sealed record MajorityMerged(OpenRequest Request, bool IsComplete, bool
 /// </summary>
 /// <remarks>A refilling owner proves nothing, unless all reachable ones have answered. That holds for the leader too.</remarks>
 /// <param name="others">The replicas of the other reachable voters.</param>
-/// <param name="needed">A majority, with the own replica.</param>
+/// <param name="needed">At least a majority, with the own replica.</param>
 internal sealed class MajorityRead(StoreKey key, Address own, Address[] others, int needed, OpenRequest request) : Actor
 {
     // The others by their places: those that were asked for their objects, those that have ended, and the successes among these.

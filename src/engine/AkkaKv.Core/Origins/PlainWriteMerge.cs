@@ -1,6 +1,7 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Groups;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Leaders;
 using AkkaKv.Core.Operations;
@@ -18,7 +19,16 @@ internal sealed class PlainWriteMerge(LeaderCalls calls, PlainWriteStored write)
             ReadsMajority = true,
             WithoutContext = true,
         };
-        calls.Begin(context, calls.View.Groups.Of(write.Key).Address, new LeaderCall(barrier, OnEnded) { BeginBy = write.Deadline });
+        (OriginView view, Group group) = (calls.View, calls.View.Groups.Of(write.Key));
+
+        // The R of the bucket's commands meets its plain writes, also if these are on a single owner.
+        int read = CommandQuorums.OfCommand(view.Options, view.Ring, write.Key.Bucket, RequestOptions.Default).R;
+        int copies = Math.Min(read, view.CountReachable(group.Address.Voters));
+        calls.Begin(context, group.Address, new LeaderCall(barrier, OnEnded)
+        {
+            Holders = new(copies > group.Majority ? copies : 0, NeedsEachDatacenter: false),
+            BeginBy = write.Deadline,
+        });
     }
 
     private void OnEnded(IActorContext context, LeaderCall call)
