@@ -312,21 +312,25 @@ internal sealed class Leadership
     private void Finish(IActorContext context, OpenRequest open, in TaskEnd end, bool runsOnce)
     {
         (LeaderTask task, NewestState state) = (open.Request.Task, _keys.State);
+
+        // A write that changes nothing may repeat one that only a majority has. Its quorum applies to all that is committed.
+        bool isWide = runsOnce && !end.IsRefused && (open.Request.W > 0 || open.Request.NeedsEachDatacenter);
+        long seen = isWide ? Math.Max(state.SeenIndex, _member.Log.Commit) : state.SeenIndex;
         if (runsOnce && state.HasWritten)
             _outcomes.Log(_outcomes.Of(open.Request.Id, end));
         else if (runsOnce)
-            _outcomes.Remember(open.Request.Id, end, state.SeenIndex);
+            _outcomes.Remember(open.Request.Id, end, seen);
 
         // No power cut may undo a step of a transaction in one group, while another group keeps its next step.
         bool needsSync = state.NeedsSync || task is InquireTask or DecideTask or CommitTask { Participants.Length: > 0 };
-        long index = task is InquireTask or DecideTask && !state.HasWritten ? NewestIndex : state.SeenIndex;
+        long index = task is InquireTask or DecideTask && !state.HasWritten ? NewestIndex : seen;
         _needsSync |= needsSync && index == state.OpenIndex;
 
         // The commit of its own entry confirms the term for a write. The replies of a hold count only after a commit.
         if (task is HoldTask or BlockTask or ProgramTask)
             _replies.Send(open, end);
         else if (task is not ForgetTask)
-            _replies.Add(new WaitingReply(open, end, index, state.HasWritten ? 0 : BeginRead(open), state.HasWritten));
+            _replies.Add(new WaitingReply(open, end, index, state.HasWritten ? 0 : BeginRead(open), state.HasWritten || isWide));
         _keys.Blocked.Serve(context);
         if (state.OpenBytes >= EntryBytesMax)
             ProposeEntry(context);

@@ -10,8 +10,8 @@ namespace AkkaKv.Core.Leaders;
 /// <summary>The end of a task, and what its response waits for.</summary>
 /// <param name="Index">The newest entry that it has written or seen; 0 for none.</param>
 /// <param name="Round">The round of heartbeats that confirms the term; 0 for none.</param>
-/// <param name="HasWritten">That entry has its changes, so the quorum of its request applies.</param>
-internal readonly record struct WaitingReply(OpenRequest Open, TaskEnd End, long Index, ulong Round, bool HasWritten);
+/// <param name="NeedsHolders">The quorum of its request applies to that entry.</param>
+internal readonly record struct WaitingReply(OpenRequest Open, TaskEnd End, long Index, ulong Round, bool NeedsHolders);
 
 /// <summary>Keeps the responses of one term until no later leader can contradict them.</summary>
 /// <remarks>
@@ -31,13 +31,21 @@ internal sealed class WaitingReplies(Leaderships node, Group group, RaftMember m
         .Select(near => new QuorumHalf(group.RanksOf([.. near]), (near.Count() / 2) + 1))];
 
     /// <summary>A response waits for more than a majority of the voters.</summary>
-    public bool AwaitsMore => _waiting.Exists(reply => reply.HasWritten && AsksForMore(reply.Open.Request));
+    public bool AwaitsMore => _waiting.Exists(reply => reply.NeedsHolders && AsksForMore(reply.Open.Request));
 
     public void Add(in WaitingReply reply) => _waiting.Add(reply);
 
     /// <summary>Why a write should not begin: the members that its quorum needs are not reachable. Null when they are.</summary>
-    public KvError? RefusalOf(LeaderRequest request, uint reachable) =>
-        IsReachedBy(request, reachable) ? null : OrderErrors.NoMajority();
+    public KvError? RefusalOf(LeaderRequest request, uint reachable)
+    {
+        foreach (QuorumHalf near in request.NeedsEachDatacenter ? Datacenters : [])
+        {
+            if (!near.IsReachedBy(reachable))
+                return QuorumErrors.UnreachableInDatacenter(near.Needed, near.CountOf(reachable), group.NamesOf(near.Ranks & ~reachable));
+        }
+
+        return IsReachedBy(request, reachable) ? null : OrderErrors.NoMajority();
+    }
 
     /// <summary>True when these members alone can store a write.</summary>
     public bool Suffice(LeaderRequest request, uint ranks) => member.IsMajority(ranks) && IsReachedBy(request, ranks);
@@ -86,7 +94,7 @@ internal sealed class WaitingReplies(Leaderships node, Group group, RaftMember m
 
     private bool IsDue(in WaitingReply reply) =>
         reply.Round <= leader.ConfirmedRound && reply.Index <= leader.Acknowledged
-        && (!reply.HasWritten || !AsksForMore(reply.Open.Request)
+        && (!reply.NeedsHolders || !AsksForMore(reply.Open.Request)
             || IsReachedBy(reply.Open.Request, leader.HoldersOf(reply.Index, isSynced: false)));
 
     private bool AsksForMore(LeaderRequest request) =>
