@@ -8,7 +8,8 @@ namespace AkkaKv.Core.Leaders;
 
 /// <summary>The writes of one round whose replicas are on one event loop. Those of one key are in their order.</summary>
 /// <param name="Source">The node that most likely has the pages of a paged object.</param>
-internal sealed record ApplyRequest(EntryApplier Applier, List<KeyWrite> Writes, NodeId Source) : Message;
+/// <param name="IsLate">See <see cref="ILoggedChanges.IsLate"/>.</param>
+internal sealed record ApplyRequest(EntryApplier Applier, List<KeyWrite> Writes, NodeId Source, bool IsLate) : Message;
 
 /// <summary>The store has so many writes of an <see cref="ApplyRequest"/>. Each other one had a <see cref="WriteRefused"/>.</summary>
 internal sealed record ApplyResponse(EntryApplier Applier, int Merged) : Message;
@@ -52,6 +53,8 @@ internal sealed class ApplyActor(LogTails tails, OwnMembers members) : Actor
         private int _merged;
 
         public NodeId Source => request.Source;
+
+        public bool IsLate => request.IsLate;
 
         public void OnEnded(IActorContext context, LoggedChange change, ReplicaOutcome outcome)
         {

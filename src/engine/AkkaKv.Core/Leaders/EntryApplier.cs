@@ -42,6 +42,9 @@ internal sealed class EntryApplier(Group group, Leaderships node) : ILogTail
     private ulong _markedBallot;
     private NodeId _source;
 
+    // The last entry that was already committed when this member got it. Its clients may have had their replies long ago.
+    private long _lastLate;
+
     // The last entry of the round, and its unfinished writes, among them the refused ones. Both are 0 between rounds.
     private long _roundEnd;
     private int _open;
@@ -138,10 +141,11 @@ internal sealed class EntryApplier(Group group, Leaderships node) : ILogTail
             if (byLoop[loop] is not { } writes)
                 continue;
             var to = new Address(context.Self.Node, ActorRole.Apply, (ulong)loop);
+            var request = new ApplyRequest(this, writes, _source, IsLate: Merged < _lastLate);
             if (loop == 0)
-                context.Deliver(to, new ApplyRequest(this, writes, _source));
+                context.Deliver(to, request);
             else
-                context.Send(to, new ApplyRequest(this, writes, _source));
+                context.Send(to, request);
         }
     }
 
@@ -168,6 +172,7 @@ internal sealed class EntryApplier(Group group, Leaderships node) : ILogTail
             EntryBody? body = entry.HasBody ? EntryBody.Of(entry) : NoWrites;
             Invariant.Require(body is not null, "the host has checked the body of each entry", entry.Id);
             _tail.Add((entry.Id, body));
+            _lastLate = index <= log.Commit ? index : _lastLate;
             Count(body, 1);
         }
 

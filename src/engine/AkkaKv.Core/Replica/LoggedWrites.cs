@@ -12,6 +12,9 @@ internal interface ILoggedChanges
     /// <summary>The node that most likely has the pages of a paged object.</summary>
     NodeId Source { get; }
 
+    /// <summary>The member is catching up, so a read may have missed these changes after their events.</summary>
+    bool IsLate { get; }
+
     /// <param name="context">Of any actor of the event loop.</param>
     void OnEnded(IActorContext context, LoggedChange change, ReplicaOutcome outcome);
 }

@@ -65,7 +65,10 @@ public sealed class ReplicaActor : Actor
         {
             case StoreWriteResponse done when UnreadChanges.Asked(done): _writes.Logged.OnWritten(context, done); break;
             case ReplicaReadRequest read: OnRead(context, read); break;
-            case LoggedChange change: _writes.Logged.Merge(context, change); break;
+            case LoggedChange change:
+                _writes.Space.Unwatched.OnLogged(context, change);
+                _writes.Logged.Merge(context, change);
+                break;
             case TailPassed passed: OnTailPassed(context, passed); break;
             case ReplicaPutRequest put: OnPut(context, put, slowedSteps: 0); break;
             case SlowedPut slowed: OnPut(context, slowed.Put, slowed.Steps); break;

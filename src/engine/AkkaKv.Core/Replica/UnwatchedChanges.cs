@@ -91,6 +91,13 @@ internal sealed class UnwatchedChanges
             OnChanged(context, merge.Key);
     }
 
+    /// <summary>So may a log that catches up. A read after the report waits until the entry is applied.</summary>
+    public void OnLogged(IActorContext context, LoggedChange change)
+    {
+        if (change.Round.IsLate)
+            OnChanged(context, change.Key);
+    }
+
     public void OnChanged(IActorContext context, StoreKey key)
     {
         if (!key.IsStrong && IsWanted(context, key))
