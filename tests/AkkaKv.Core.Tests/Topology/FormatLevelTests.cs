@@ -126,6 +126,20 @@ public sealed class FormatLevelTests
     }
 
     [Fact]
+    public void The_stored_form_of_a_configuration_with_logs_stays_readable()
+    {
+        byte[] stored = Convert.FromHexString(
+            "0C" + "1F" + "0700000000000000" + "1001030000" + "01" + "0161" + "000000000000F03F" + "00000000" + "0900000000000000"
+            + "000000" + "000000" + "06060301" + "00" + "01" + "1F" + "0500000000000000" + "01" + "0162" + "0000" + "01" + "00000000"
+            + "000000" + "00" + "00" + "00" + "E0D403" + "1D" + "1E" + "03");
+
+        ConfigurationCodec.TryDecode(stored, out ClusterConfiguration? read).ShouldBeTrue();
+
+        (read!.Generation, read.LacksLogs).ShouldBe((3, false));
+        ConfigurationCodec.Encode(read).ToArray().ShouldBe(stored);
+    }
+
+    [Fact]
     public void The_stored_form_of_a_configuration_with_levels_stays_readable()
     {
         byte[] stored = Convert.FromHexString(

@@ -27,6 +27,16 @@ public class EntrySpaceTests
     }
 
     [Fact]
+    public void The_manifest_of_a_directory_with_entries_keeps_its_bytes()
+    {
+        const string stored = "414B564D414E4946" + "05000000" + "32000000" + "0700000000000000" + "0900000000000000" + "E803000000000000"
+            + "010061" + "010063" + "A0B2A649";
+        var manifest = new Manifest(StoreId: 7, WriterId: 9, CreatedUnixMillis: 1000, "a", "c") { FormatVersion = Manifest.EntriesVersion };
+
+        Convert.ToHexString(manifest.ToBytes()).ShouldBe(stored);
+    }
+
+    [Fact]
     public void A_backup_has_the_entries_and_lists_only_the_objects()
     {
         var rig = new LogRig(new FakeDisk());
