@@ -95,7 +95,7 @@ internal sealed class Pipelines(GroupKeys keys)
     }
 
     // It changes the state only after its last use of a page.
-    private void RunOn(IActorContext context, PipelineTask task, StoreKey key, KeyVersion before, long now)
+    private void RunOn(IActorContext context, PipelineTask task, StoreKey key, KeyVersion before, long now, int commandsMax = int.MaxValue)
     {
         (int first, KeyVersion after) = (_results.Count, before);
         OrderedOperation operation = task.Steps[first].Operation!;
@@ -107,14 +107,18 @@ internal sealed class Pipelines(GroupKeys keys)
         };
         if (single?.ValueOrDefault is { } result)
             _results.Add(result);
-        _error = single is null ? RunWrites(context, task, key, ref after, now, commandsMax: int.MaxValue) : single.Value.Error;
+        _error = single is null ? RunWrites(context, task, key, ref after, now, commandsMax) : single.Value.Error;
 
         // One command may have made the value too large for all.
         if (single is null && _error is not null)
             _error = RunWrites(context, task, key, ref after, now, commandsMax: 1);
         if (after != before && (_error = keys.State.Full.RefusalOf(context, key, before, after)) is not null)
         {
+            // A delete must not share the refusal of the write after it.
+            bool wasShared = _results.Count > first + 1;
             _results.RemoveRange(first, _results.Count - first);
+            if (wasShared)
+                RunOn(context, task, key, before, now, commandsMax: 1);
             return;
         }
 
