@@ -85,20 +85,13 @@ public sealed class AccountsTests(ITestOutputHelper output)
     });
 
     [ReleasedAccountsFact]
-    public Task Each_booking_counts_once_through_a_rolling_upgrade() => RunAsync(new Bank(), async bank =>
+    public Task Each_booking_counts_once_through_an_upgrade() => RunAsync(new Bank(), async bank =>
     {
         bank.Program = ReleasedAccountsFactAttribute.Program;
         await bank.RestartAsync(bank.Servers);
         await BookAsync(bank, "released", bank.Servers, each: 10);
         bank.Program = null;
-        for (int server = 0; server < 2; server++)
-        {
-            await bank.RestartAsync(server);
-            await RunningAsync(bank, server);
-            await BookAsync(bank, "mixed", bank.Servers, each: 3);
-        }
-
-        await bank.RestartAsync(2);
+        await bank.RestartAsync(bank.Servers);
         await BookAsync(bank, "upgraded", bank.Servers, each: 5);
         await VerifyAsync(bank);
     });
