@@ -70,26 +70,31 @@ public sealed class DatacenterTests
         }
     }
 
-    [Fact]
-    public void Ordered_and_strong_keys_outlive_the_preferred_datacenter_and_return_to_it()
+    // Plain writes are usual in other buckets, so their leaders first merge a majority of the copies.
+    [Theory]
+    [InlineData("db0", 1)]
+    [InlineData("b", 2)]
+    public void Ordered_and_strong_keys_outlive_the_preferred_datacenter_and_return_to_it(string bucket, long roundTrips)
     {
         var cluster = new DistantCluster("east=2,west=2,north=1", nodes: 5);
-        cluster.Run(0, "append log x").ShouldBe(":1");
+        Append(0).ShouldBe(":1");
         long version = cluster.Strong(0, StepKind.Put).ShouldNotBeNull();
         cluster.Pass(10);
-        (cluster.Run(1, "append log x"), cluster.RoundTrips).ShouldBe((":2", 1));
+        (Append(1), cluster.RoundTrips).ShouldBe((":2", roundTrips));
 
         cluster.Kill(0, 1);
         long killedAt = cluster.World.Now;
         cluster.Pass(2);
-        (cluster.Run(4, "append log x"), cluster.Strong(2, StepKind.Get)).ShouldBe((":3", version));
+        (Append(4), cluster.Strong(2, StepKind.Get)).ShouldBe((":3", version));
         cluster.Strong(4, StepKind.Put).ShouldNotBeNull();
         (cluster.World.Now - killedAt).ShouldBeLessThan(5 * TimeSpan.TicksPerSecond);
 
         Array.ForEach(cluster.World.Nodes, cluster.World.Boot);
         for (int turn = 4; turn < 30; turn++, cluster.Pass(0.5))
-            cluster.Run(4, "append log x").ShouldBe($":{turn}");
-        (cluster.Run(0, "append log x"), cluster.RoundTrips).ShouldBe((":30", 1));
+            Append(4).ShouldBe($":{turn}");
+        (Append(0), cluster.RoundTrips).ShouldBe((":30", roundTrips));
+
+        string? Append(int node) => cluster.Run(node, "append log x", bucket: bucket);
     }
 
     [Fact]
@@ -247,20 +252,24 @@ public sealed class DatacenterTests
         {
             Replica = node.Replica with { Pages = node.Replica.Pages with { FarBytesPerSecondMax = bytesPerSecond } },
         });
-        string items = string.Concat(Enumerable.Repeat($" {new string('x', 1000)}", ValueBytes / 1000));
-        Enumerable.Range(0, 4).ShouldAllBe(key => cluster.Run(0, "rpush k" + key + items, Quorums.Each) == ":200");
+        string[] items = [.. Enumerable.Repeat(new string('x', 2000), ValueBytes / 2000)];
+        Enumerable.Range(0, 4).Select(key => Push(key, Each, items)).ShouldAllBe(error => error == null);
         cluster.Cut("west", seconds: 15);
         cluster.Pass(12);
-        Enumerable.Range(0, 4).ShouldAllBe(key => cluster.Run(0, "rpush k" + key + items, null) == ":400");
+        Enumerable.Range(0, 4).Select(key => Push(key, Local, items)).ShouldAllBe(error => error == null);
 
         ArrivedAfter(seconds: 25).ShouldBeInRange(bytesPerSecond == 0 ? 4 : 0, bytesPerSecond == 0 ? 4 : 1);
         long fetched = cluster.Far.OfType<PageFetchResponse>().Sum(page => page.Content.Length);
         fetched.ShouldBeInRange(1, bytesPerSecond == 0 ? long.MaxValue : 25 * bytesPerSecond);
 
-        cluster.Run(0, "rpush k3 y", Quorums.Each);
+        Push(3, Each, ["y"]);
         cluster.Pass(4);
-        cluster.Run(0, "rpush k3 z", Quorums.Each).ShouldBe(":402");
+        Push(3, Each, ["z"]).ShouldBeNull();
         ArrivedAfter(seconds: 120).ShouldBe(4);
+
+        // A plain write, because a member gets the commands that it has missed from its log, which is no repair.
+        KvError? Push(int key, RequestOptions options, string[] values) =>
+            cluster.Put(0, $"k{key}", options, values.Aggregate(new Update(), static (update, value) => update.Push("", value)).ToPut());
 
         int ArrivedAfter(int seconds)
         {

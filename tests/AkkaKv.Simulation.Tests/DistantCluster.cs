@@ -81,9 +81,10 @@ internal sealed class DistantCluster : IWorldObserver
         node, to => new GatewayGetRequest(KeyOf(key), options, to)).Result.Value.Siblings.Select(one => Encoding.UTF8.GetString(one.Value.Span)));
 
     /// <returns>Null after an error.</returns>
-    public string? Run(int node, string line, int? w = null)
+    public string? Run(int node, string line, int? w = null, string bucket = "b")
     {
-        var done = Ask<GatewayOperationResponse>(node, to => new GatewayOperationRequest(KeyOf(line.Split(' ')[1]), CommandOf(line), new(W: w), to));
+        var key = EntryKey.FromText(bucket, line.Split(' ')[1]);
+        var done = Ask<GatewayOperationResponse>(node, to => new GatewayOperationRequest(key, CommandOf(line), new(W: w), to));
         return done.Result.ValueOrDefault is { } result ? Encoding.UTF8.GetString(result.Reply.Span).Trim() : null;
     }
 

@@ -21,8 +21,8 @@ public sealed class FoundingDrillTests
         new FoundingDrill(seed: 9, FoundingFault.LostFounder, new WorldSeams()).Run().ShouldBeNull();
 
     [Fact]
-    public void A_gateway_that_ignores_the_founding_is_detected() =>
-        Detects(FoundingFault.LateFounder, FoundingMutants.GatewayIgnoresFounding, FoundingClients.Refuses);
+    public void A_condition_that_is_served_without_a_founder_is_detected() =>
+        Detects(FoundingFault.LateFounder, FoundingMutants.GatewayIgnoresConditions, FoundingClients.Refuses);
 
     [Fact]
     public void Owners_that_vote_without_a_founder_are_detected() =>
@@ -43,5 +43,5 @@ public sealed class FoundingDrillTests
     }
 
     private static void Detects(FoundingFault fault, WorldSeams mutant, string promise) =>
-        Enumerable.Range(1, 40).Any(seed => new FoundingDrill((ulong)seed, fault, mutant).Run()?.Promise == promise).ShouldBeTrue(promise);
+        Enumerable.Range(1, 40).Select(seed => new FoundingDrill((ulong)seed, fault, mutant).Run()?.Promise).ShouldContain(promise);
 }

@@ -14,13 +14,12 @@ internal static class CommandMutants
     public static Mutant[] All =>
     [
         Of("acknowledges a SET before the transactions ahead of it", TransactionChecker.Serial, AcknowledgeSetAtOnce),
-        Of("splits an MGET", TransactionChecker.Serial, static (_, message) =>
-            message is GatewayRunRequest run ? run with { IsAtomic = false } : message),
+        Of("splits an MGET", TransactionChecker.Serial, new LosesTasks<PipelineTask>().AddTo(Mutant.Changing(
+            ActorRole.Gateway, () => new ChangesInput(static (_, message) => message is GatewayRunRequest run ? run with { IsAtomic = false } : message)))),
         Of("lets a fallback node answer nil", TransactionChecker.Serial, static (_, message) =>
             message is GatewayGetRequest { IsCommand: true } get ? get with { IsCommand = false } : message),
         Of("adds an entry to a stream twice", TransactionChecker.Serial, AddTwice),
-        Of("serves the last blocked client first", BlockedClientsDrill.InTurn, Mutant.Changing(ActorRole.Groups, () => ChangesInput.OfTasks(
-            static task => task is BlockTask block ? block with { Waited = TimeSpan.FromSeconds(10) - (2 * block.Waited) } : task))),
+        Of("serves the last blocked client first", BlockedClientsDrill.InTurn, Mutant.Changing(ActorRole.Groups, () => new ChangesInput(PreferLateClients))),
         Of("gives an entry to every consumer of a group", BlockedClientsDrill.InTurn, Mutant.Changing(ActorRole.Groups, () => ChangesInput.OfCommands(
             static read => Is(read, "kv.xreadgroup"u8) ? new([[.. "xrange"u8], read.Parts[1], [.. "-"u8], [.. "+"u8]], IsResp3: false) : read))),
     ];
@@ -41,6 +40,10 @@ internal static class CommandMutants
     private static bool Is(CommandOperation command, ReadOnlySpan<byte> name) => name.SequenceEqual(command.Parts[0]);
 
     private static Address NoCaller(IActorContext context) => new(context.Self.Node, ActorRole.Caller, 0);
+
+    private static Message PreferLateClients(IActorContext context, Message message) => message is LeaderRequests batch
+        ? batch with { Requests = [.. batch.Requests.Select(one => one.Task is BlockTask block ? one with { Task = block with { Waited = 2 * context.Now } } : one)] }
+        : message;
 
     private static Message AcknowledgeSetAtOnce(IActorContext context, Message message)
     {

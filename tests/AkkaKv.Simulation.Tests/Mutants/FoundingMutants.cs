@@ -1,3 +1,5 @@
+using AkkaKv.Api;
+using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Recovery;
 using AkkaKv.Core.Ring;
@@ -10,8 +12,8 @@ namespace AkkaKv.Simulation.Tests.Mutants;
 internal static class FoundingMutants
 {
     /// <summary>Its conditions fall back to unordered writes, because no log has begun.</summary>
-    public static WorldSeams GatewayIgnoresFounding => Mutant.Changing(ActorRole.Gateway, () => new ChangesInput(static (_, message) =>
-        message is RingChanged changed ? new RingChanged(RingSnapshot.Of(changed.Ring.Topology with { IsFounded = true, Generation = 1 })) : message));
+    public static WorldSeams GatewayIgnoresConditions => Mutant.Changing(ActorRole.Gateway, () => new ChangesInput(static (_, message) =>
+        message is GatewayPutRequest put ? put with { Options = RequestOptions.Default } : message));
 
     public static WorldSeams VotesBeforeFounding => Mutant.Changing(ActorRole.Groups, () => new ChangesInput(BeginLogsAtOnce));
 

@@ -1,6 +1,10 @@
+using System.Runtime.CompilerServices;
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Leaders;
 using AkkaKv.Core.Versions;
 using AkkaKv.Simulation.Checkers;
 using AkkaKv.Simulation.World;
+using AkkaKv.Storage.Backup;
 
 namespace AkkaKv.Simulation.Tests.Mutants;
 
@@ -10,8 +14,12 @@ internal static class InstantMutants
     public static Mutant[] All =>
     [
         Of("continues before all nodes have paused", InstantChecker.Closed, new() { Paused = static checkpoint => checkpoint.ResumeWrites() }),
-        Of("ignores prepares", InstantChecker.Whole, new() { BackedUp = static (key, set) => key.IsDecision ? SiblingSet.Empty : set }),
+        Of("reads only the replicas", InstantChecker.Whole, new LosesTasks<DecideTask>().AddTo(new() { BackedUp = StoredOf })),
     ];
+
+    // The merge of the copies, without the entries and the prepares that the backup has too.
+    [UnsafeAccessor(UnsafeAccessorKind.Method)]
+    private static extern SiblingSet StoredOf(ClusterCopy backup, StoreKey key);
 
     private static Mutant Of(string name, string promise, WorldSeams seams) => new($"instants: {name}", promise, seams)
     {

@@ -18,7 +18,7 @@ internal static class StrongMutants
     public static Mutant[] All =>
     [
         Of("runs a command twice", StrongChecker.Linearizable, () => new ChangesInput(RunCommandsTwice), ActorRole.Gateway) with { Ordered = true },
-        Of("ignores ids", StrongChecker.Linearizable, () => OfRequests(static request => request with { Id = null })),
+        Of("ignores ids", StrongChecker.Linearizable, () => new ChangesInput(IgnoreIds), ActorRole.Gateway),
         Of("pushes an element twice", StrongChecker.Appended, () => OfRequests(PushTwice)) with
         {
             Scenario = static options => options with { Pages = true },
@@ -56,8 +56,17 @@ internal static class StrongMutants
     {
         if (message is not GatewayStrongRequest { Operation: CommandOperation, ReplyTo: { Role: ActorRole.Caller, Number: not 0 } } call)
             return message;
-        context.Send(context.Self, call with { ReplyTo = call.ReplyTo with { Number = 0 } });
+        context.StartTimer(TimeSpan.FromMilliseconds(20), call with { ReplyTo = call.ReplyTo with { Number = 0 } });
         return message;
+    }
+
+    // Half of the responses are lost, so that clients repeat their requests. That alone breaks no promise.
+    private static Message IgnoreIds(IActorContext context, Message message)
+    {
+        if (message is not GatewayStrongRequest { Request.Id: not null, ReplyTo.Role: ActorRole.Caller } call)
+            return message;
+        Address replyTo = context.Random.Next(2) == 0 ? call.ReplyTo : call.ReplyTo with { Number = 0 };
+        return call with { Request = call.Request with { Id = null }, ReplyTo = replyTo };
     }
 
     // The update is an array of one operation.

@@ -19,7 +19,7 @@ internal static class TransactionMutants
         Of("commits in each group by itself", TransactionChecker.Serial, () => ChangesInput.OfTasks(static task =>
             task is CommitTask commit ? commit with { Participants = [] } : task)),
         Of("never settles", TransferWorkload.Unblocked, ChangesInput.Dropping<PrepareAbandoned>, ActorRole.Origin),
-        Of("reads past a prepare", TransferWorkload.Whole, WithLateDecisions(Mutant.Changing(ActorRole.Replica, () => new ReadsAtOnce()))),
+        Of("reads past a prepare", TransferWorkload.Whole, new LosesTasks<DecideTask>().AddTo(Mutant.Changing(ActorRole.Replica, () => new ReadsAtOnce()))),
         Of("deletes past the leader", DeleteDrill.Gone, () => new ChangesInput(DeleteUnordered), ActorRole.Gateway),
     ];
 
@@ -33,20 +33,6 @@ internal static class TransactionMutants
             Scenario = options => options with { Transfers = true, Roomy = true, Founded = true, NoRestore = true, Operations = 20, Ids = Occurrence.Never },
         };
 
-    private static WorldSeams WithLateDecisions(WorldSeams seams) => seams with
-    {
-        ActorPlans = options => [.. seams.ActorPlans(options).Select(static plan =>
-            plan.Role == ActorRole.Groups ? plan with { Make = () => new MutantActor(plan.Make(), new MissesDecisions()) } : plan)],
-    };
-
     private static Message DeleteUnordered(IActorContext context, Message message) =>
         message is GatewayDeleteRequest delete ? delete with { Options = delete.Options with { KeepsSiblings = true } } : message;
-
-    /// <summary>Loses half of the decisions, which are sent again. That alone breaks no promise, but leaves prepares for readers to meet.</summary>
-    private sealed class MissesDecisions : Mutation
-    {
-        public override Message? In(IActorContext context, Message message) => message is LeaderRequests batch
-            ? batch with { Requests = Array.FindAll(batch.Requests, one => one.Task is not DecideTask || context.Random.Next(2) == 0) }
-            : message;
-    }
 }

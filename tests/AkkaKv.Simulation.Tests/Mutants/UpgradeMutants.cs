@@ -27,7 +27,7 @@ internal static class UpgradeMutants
         }),
         OfOutcome("aborts a staged transaction that has all its intents", IntentAction.Commit, IntentAction.Abort),
         OfOutcome("commits a staged transaction that lacks an intent", IntentAction.Abort, IntentAction.Commit),
-        Of("never sweeps", TransferWorkload.Swept, ActorRole.Origin, static (_, message) => message is IntentDue ? null : message),
+        Of("never sweeps", TransferWorkload.Swept, ActorRole.Origin, static (_, message) => message is IntentDue { IsAwaited: false } ? null : message),
     ];
 
     /// <summary>Faults that lose copies would end the checks.</summary>

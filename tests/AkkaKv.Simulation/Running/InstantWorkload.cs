@@ -76,7 +76,7 @@ internal sealed class InstantWorkload(SimWorld world, Bank? bank, long durationT
         using var backup = new ClusterCopy(world.KeyFiles?.Archive);
         foreach (CheckpointSnapshot copy in copies)
             backup.Add(copy.ToDisk(_random));
-        var settled = new SettledCopy(key => world.Seams.BackedUp(key, backup.MergedOf(key)), backup.Buckets) { DraftOf = backup.DraftOf };
+        var settled = new SettledCopy(key => world.Seams.BackedUp(backup, key), backup.Buckets) { DraftOf = backup.DraftOf };
         new InstantChecker(world, settled, beganAt, leftOut).Check(_chain.Links, bank);
 
         // The keys of all other workloads must decode too.

@@ -32,7 +32,7 @@ public sealed record WorldSeams
     internal Action<StoreCheckpoint> Paused { get; init; } = _ => { };
 
     /// <summary>An object as the reader of a backup finds it.</summary>
-    internal Func<StoreKey, SiblingSet, SiblingSet> BackedUp { get; init; } = (_, set) => set;
+    internal Func<ClusterCopy, StoreKey, SiblingSet> BackedUp { get; init; } = (backup, key) => backup.MergedOf(key);
 
     /// <summary>The context with which a restore writes a key, from the one that it has read.</summary>
     public Func<CausalContext?, CausalContext?> RestoreContext { get; init; } = context => context;
