@@ -110,9 +110,6 @@ internal enum KvErrorCause : byte
 {
     Other,
 
-    /// <summary>The owner has a new data directory, and does not vote until it has caught up.</summary>
-    Recovering,
-
     /// <summary>The transaction must run again, and go through its collections in pieces.</summary>
     NeedsPieces,
 

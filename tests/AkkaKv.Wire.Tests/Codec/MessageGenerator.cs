@@ -67,7 +67,7 @@ internal sealed partial class MessageGenerator(ulong seed)
             g.Maybe(() => g.Text(40)), g.Maybe(() => new CausalContext(g.Bytes(g.Random.Next(20) == 0 ? CausalContext.TokenBytesMax : 200))), g.Random.Next(101),
             g.Maybe(g.Quorum)) { Results = g.Bytes(100) }, g.Random.NextUInt64(), g.Epoch()),
         g => new GatewayOfferRequest(g.Random.NextUInt64(), g.Reply()),
-        g => new GatewayOfferResponse(g.Random.NextUInt64(), new TimeSpan(g.Random.Next(int.MaxValue))),
+        g => new GatewayOfferResponse(g.Random.NextUInt64()),
         g => new HintStoreRequest(new NodeId(g.Name()), g.Key(), g.Bytes(3000), g.Random.NextUInt64(), g.Reply()) { IsHandedOver = g.Flip(), LargerN = g.Random.Next(6) },
         g => new ReapCheckResponse(g.Random.NextUInt64(), Sender, [.. Enumerable.Range(0, g.Random.Next(9)).Select(_ => (ReapVerdict)g.Random.Next(5))]),
         g => new DeadKeysAgreed([.. Enumerable.Range(0, g.Random.Next(9)).Select(_ => new DeadKey(g.Key(), g.Random.NextUInt64()))]),
@@ -125,7 +125,7 @@ internal sealed partial class MessageGenerator(ulong seed)
         g => new TopologyPollRequest(g.Epoch(), g.Flip(), g.Reply()),
         g => new TopologyPollResponse(Sender, 1_000 + (long)(g.Random.NextUInt64() >> 17), g.Random.Next(1_000), g.Random.NextUInt64(), g.Work()) { Workers = g.Maybe(g.Need) },
         g => g.SnapshotRead(),
-        g => new RegisterResponse(g.Flip() ? g.Error() : new StrongResult(g.Flip(), [g.Step(), g.Step()]), g.Random.NextUInt64()),
+        g => new RegisterResponse(g.Flip() ? g.Error() : new StrongResult(g.Flip(), [g.Step(), g.Step()])),
         g => new LogPartRequest(new("b", g.Bytes(100), g.Flip()), g.Mark(), 1 + g.Random.Next(2000), (long)g.Term(), g.Random.NextUInt64(), g.Reply()),
         g => new LogPartResponse(g.Random.NextUInt64(), g.Flip() ? null : new LogPart([.. g.Versions().Select(one => new LoggedKey(one.Key, g.Mark().Next))], g.Mark())
         {

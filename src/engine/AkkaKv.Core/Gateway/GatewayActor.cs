@@ -227,13 +227,13 @@ public sealed class GatewayActor : Actor
     {
         if (_planner.Admit(context, request, out StoreKey key, out Quorum quorum) is { } error)
         {
-            context.Send(request.ReplyTo, new GatewayOperationResponse(error) { Ticket = request.Ticket });
+            context.Send(request.ReplyTo, new GatewayOperationResponse(error));
             return;
         }
 
         if (request is { ReplyTo.Role: ActorRole.Caller, Operation: CommandOperation command })
             _uses.Note(context, key, command, request.Options);
-        RequestPlan plan = _planner.PlanOf(context, key, quorum, request.ReplyTo, request.Ticket);
+        RequestPlan plan = _planner.PlanOf(context, key, quorum, request.ReplyTo);
         Order(context, new OrderedCall(request, request.Operation, plan, OrderPolicy.NeedOf(Options, request, plan)));
     }
 
@@ -242,7 +242,7 @@ public sealed class GatewayActor : Actor
     {
         if (_runs?.Fits(run, Ring) is not true || Adoption.IsRemoved || Adoption.IsOutdated)
             _runs = _planner.Resolve(run, out _, out Quorum own) is null
-                ? new(run.Bucket, run.Options, Ring, own, _planner.PolicyOf(run), _planner.Seal)
+                ? new(run.Bucket, run.Options, Ring, own, _planner.Seal)
                 : null;
         if (!_planner.HasRoom || _runs is null || !_planner.HasLeaderFor(_runs.Quorum))
         {

@@ -58,8 +58,7 @@ public sealed record GatewayScanRequest(string? Bucket, ulong Cursor, Address Re
 /// <param name="Ticket">The owner's rank, echoed in the response.</param>
 public sealed record GatewayOfferRequest(ulong Ticket, Address ReplyTo) : Message;
 
-/// <param name="Now">The owner's monotonic clock.</param>
-public sealed record GatewayOfferResponse(ulong Ticket, TimeSpan Now = default) : Message;
+public sealed record GatewayOfferResponse(ulong Ticket) : Message;
 
 /// <summary>
 /// A write that a node forwards to an owner of its key, at most once. The sender has checked it. Answered by

@@ -8,21 +8,14 @@ using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Gateway;
 
-/// <summary>A command, or a step of a transaction, from this node. Answered by <see cref="GatewayOperationResponse"/>.</summary>
+/// <summary>A command from this node. Answered by <see cref="GatewayOperationResponse"/>.</summary>
 public sealed record GatewayOperationRequest(
-    EntryKey Key, OrderedOperation Operation, RequestOptions Options, Address ReplyTo, StoreKey? Hashed = null) : Message, IKeyRequest
-{
-    /// <summary>The response to a step of a transaction repeats it.</summary>
-    public ulong Ticket { get; init; }
-}
+    EntryKey Key, OrderedOperation Operation, RequestOptions Options, Address ReplyTo, StoreKey? Hashed = null) : Message, IKeyRequest;
 
 /// <param name="Receipt">Of its write; null without one, and when the request needs no context.</param>
-public sealed record GatewayOperationResponse(KvResult<OperationResult> Result, WriteReceipt? Receipt = null) : Message
-{
-    public ulong Ticket { get; init; }
-}
+public sealed record GatewayOperationResponse(KvResult<OperationResult> Result, WriteReceipt? Receipt = null) : Message;
 
-/// <summary>A checked request for an ordered write, from the gateway to the coordinator on its loop.</summary>
+/// <summary>A checked request for an ordered write, from the gateway to the origin on its loop.</summary>
 public sealed record OrderedCall(IKeyRequest Request, OrderedOperation Operation, RequestPlan Plan, OrderNeed Need) : Message
 {
     /// <summary>The smallest quorum with an order.</summary>
@@ -43,7 +36,7 @@ public sealed record OrderedCall(IKeyRequest Request, OrderedOperation Operation
         WriteOperation { Requires: not WriteRequirement.Unchanged } when error.Code == KvErrorCode.PreconditionFailed =>
             new PutResponse(UpdateErrors.Behind()),
         WriteOperation => new PutResponse(error),
-        _ => new GatewayOperationResponse(error) { Ticket = Plan.ReplyTicket },
+        _ => new GatewayOperationResponse(error),
     };
 
     internal void Fail(IActorContext context, KvError error) => End(context, ResponseOf(error), latency: null);
@@ -53,7 +46,7 @@ public sealed record OrderedCall(IKeyRequest Request, OrderedOperation Operation
         bool needsReceipt = result.Change is not null && !Request.Options.WithoutContext;
         Message response = Operation is WriteOperation
             ? new PutResponse(ReceiptOf(result, leader) with { Results = result.Reply })
-            : new GatewayOperationResponse(result, needsReceipt ? ReceiptOf(result, leader) : null) { Ticket = Plan.ReplyTicket };
+            : new GatewayOperationResponse(result, needsReceipt ? ReceiptOf(result, leader) : null);
         End(context, response, latency);
     }
 

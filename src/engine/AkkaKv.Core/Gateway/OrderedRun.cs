@@ -41,7 +41,7 @@ public sealed record GatewayRunResponse(KvResult<OperationResult>[] Results) : M
 public sealed record OrderedRun(GatewayRunRequest Request, RunPlan Plan) : Message;
 
 /// <summary>What a gateway has resolved for a bucket and its options. The runs that follow share it while the ring stays.</summary>
-public sealed record RunPlan(string Bucket, RequestOptions Options, RingSnapshot Ring, Quorum Quorum, OrderPolicy Policy, ContextSeal Seal)
+public sealed record RunPlan(string Bucket, RequestOptions Options, RingSnapshot Ring, Quorum Quorum, ContextSeal Seal)
 {
     public bool Fits(GatewayRunRequest run, RingSnapshot ring) => ring == Ring && run.Bucket == Bucket && run.Options == Options;
 }

@@ -15,7 +15,7 @@ internal sealed class WriteOffers
     public static void Accept(IActorContext context, GatewayOfferRequest offer, RingSnapshot? ring)
     {
         if (ring is not null)
-            context.Send(offer.ReplyTo, new GatewayOfferResponse(offer.Ticket, context.Now));
+            context.Send(offer.ReplyTo, new GatewayOfferResponse(offer.Ticket));
     }
 
     /// <summary>A node that stops soon lets the other owners accept first. It may be the only one, so it still accepts.</summary>

@@ -52,7 +52,8 @@ internal sealed class RegisterCopy(StoreKey key, LeaderTransaction owner, Regist
         if (_value is null)
             return StrongErrors.Unreadable(context.Self.Node.Name);
         (bool readsReplaced, List<CommandResult> results) = (_replaced is not null && command.IsRead, []);
-        if (!(readsReplaced ? _replaced! : _value).Run(context, [command], results).TryGetValue(out RegisterValue? after, out KvError? error))
+        RegisterValue before = readsReplaced ? _replaced! : _value;
+        if (!before.Run(context, [command], results).TryGetValue(out RegisterValue? after, out KvError? error))
             return error;
         _value = readsReplaced ? _value : after;
         ChangeBytes += results[0].Change is null ? 0 : command.Bytes;

@@ -40,7 +40,7 @@ internal sealed class RegisterCall(LeaderCalls calls, CheckedStrongRequest stron
 
         KvResult<StrongResult> result = call.Outcome == CallOutcome.Done ? ResultOf(call) : ErrorOf(call);
         context.Count(Counter.QuorumFailures, result.Error?.Code == KvErrorCode.QuorumNotReached ? 1 : 0);
-        context.Send(strong.Plan.ReplyTo, new RegisterResponse(result, strong.Plan.ReplyTicket));
+        context.Send(strong.Plan.ReplyTo, new RegisterResponse(result));
         OriginView.EndRequest(context, new RequestEnded(RequestKind.Forward, Latency: null, strong.Plan.Epoch));
     }
 

@@ -41,6 +41,6 @@ public sealed record RegisterRequest(StoreKey Key, StrongRequest Request, long N
 /// <param name="Request">Its only step names the snapshot.</param>
 public sealed record RegisterSnapshotRequest(StoreKey Key, StrongRequest Request, Address ReplyTo) : Message;
 
-public sealed record RegisterResponse(KvResult<StrongResult> Result, ulong Ticket = 0) : Message
+public sealed record RegisterResponse(KvResult<StrongResult> Result) : Message
 {
 }

@@ -25,7 +25,10 @@ internal static class RegisterSnapshots
         return read with { Steps = [step with { Part = part with { Entries = null, Snapshot = name } }] };
     }
 
-    public static KvResult<StrongResult> Read(IActorContext context, RegisterSnapshotRequest call)
+    public static void Answer(IActorContext context, RegisterSnapshotRequest read) =>
+        context.Send(read.ReplyTo, new RegisterResponse(Read(context, read)));
+
+    private static KvResult<StrongResult> Read(IActorContext context, RegisterSnapshotRequest call)
     {
         StrongStep step = call.Request.Steps[0];
         if (PartSnapshots.Find(context, call.Key, step.Part!) is not { } kept)

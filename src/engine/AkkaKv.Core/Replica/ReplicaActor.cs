@@ -90,7 +90,7 @@ public sealed class ReplicaActor : Actor
             case StoreReadResponse done when _queries.Asked(done): _queries.OnRead(context, done); break;
             case StoreReadResponse done: OnStoreReadDone(context, done); break;
             case StoreWriteResponse done: _writes.OnWritten(context, done); break;
-            case RegisterSnapshotRequest read: context.Send(read.ReplyTo, new RegisterResponse(RegisterSnapshots.Read(context, read))); break;
+            case RegisterSnapshotRequest read: RegisterSnapshots.Answer(context, read); break;
             case StoreReserveDotsResponse reserved: _writes.Puts.OnDotsReserved(context, reserved); break;
             case FactReadResponse done: _dots.OnRead(context, done); break;
             case FactWriteResponse done: _dots.OnWritten(context, done); break;

@@ -2,7 +2,7 @@ using AkkaKv.Core.Kernel;
 
 namespace AkkaKv.Core.Replica;
 
-/// <summary>The changes of logs that one event loop has given to the store without a read of their records. Its replicas share it.</summary>
+/// <summary>The changes of logs that one event loop has given to the store without reading their records. Its replicas share it.</summary>
 /// <remarks>
 /// Invariant: such a change is the only write under way for its key. Every other change begins with a read, which waits here. Keys with
 /// the same hash count as one.

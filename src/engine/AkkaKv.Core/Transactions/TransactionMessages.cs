@@ -77,7 +77,7 @@ public sealed record TransactionRequest(
     /// <summary>For a block: how long its client has been blocked before.</summary>
     public TimeSpan Waited { get; init; }
 
-    /// <summary>The keys that its client has used since the last request, also in its deferred writes and direct calls; null for none.</summary>
+    /// <summary>The keys that its client has used since the last request, also in deferred writes and calls; null for none.</summary>
     public IReadOnlyList<EntryKey>? Used { get; init; }
 }
 

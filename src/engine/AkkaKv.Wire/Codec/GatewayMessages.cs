@@ -63,9 +63,6 @@ internal static class GatewayMessages
         };
     }
 
-    [Checks]
-    public static void Check(V1.GatewayOfferResponse accepted) => Fields.TimeOf(accepted.NowTicks);
-
     [Converts]
     public static V1.PutResponse ToProto(PutResponse done)
     {

@@ -115,17 +115,17 @@ internal static class RegisterMessages
 
     [Converts]
     public static V1.RegisterResponse ToProto(RegisterResponse done) => done.Result.TryGetValue(out StrongResult? result, out var error)
-        ? new() { Ticket = done.Ticket, Result = Fields.Opaque(RegisterCodec.Encode(result)) }
-        : new() { Ticket = done.Ticket, Error = GatewayMessages.ToProto(error), ObjectBytes = error.ObjectBytes };
+        ? new() { Result = Fields.Opaque(RegisterCodec.Encode(result)) }
+        : new() { Error = GatewayMessages.ToProto(error), ObjectBytes = error.ObjectBytes };
 
     [Converts]
     public static RegisterResponse FromProto(V1.RegisterResponse done)
     {
         if (done.Error is not null)
-            return new(GatewayMessages.FromProto(done.Error) with { ObjectBytes = Fields.BytesOf(done.ObjectBytes) }, done.Ticket);
+            return new(GatewayMessages.FromProto(done.Error) with { ObjectBytes = Fields.BytesOf(done.ObjectBytes) });
         StrongResult? result = RegisterCodec.DecodeResult(done.Result.Memory);
         Fields.Require(result is not null, "a response has an error or a result; bytes", done.Result.Length);
-        return new(result, done.Ticket);
+        return new(result);
     }
 
     private static PartQuery QueryOf(byte[] bytes)

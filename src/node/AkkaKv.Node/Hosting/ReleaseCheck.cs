@@ -49,8 +49,8 @@ internal static class ReleaseCheck
         RuntimeOptions runtime = plan.RuntimeIn(known);
         Hello?[] answers = await Task.WhenAll(
             runtime.Peers.Where(static peer => peer.Port != 0).Select(peer => PeerProbe.AskAsync(peer, runtime, plan.Node.Security?.Tls)));
-        if (answers.OfType<Hello>().FirstOrDefault(hello => hello.IsOfEarlierRelease && hello.Cluster == runtime.Cluster) is { } member)
-            throw new NodeRefusedException(NodeRefusal.Cluster, $"{Hello.BesideEarlierRelease(member.Node)} This node's data is unchanged.");
+        if (answers.OfType<Hello>().FirstOrDefault(hello => hello.IsOfEarlierRelease && hello.Cluster == runtime.Cluster) is { } old)
+            throw new NodeRefusedException(NodeRefusal.Cluster, $"{Hello.BesideEarlierRelease(old.Node)} This node's data is unchanged.");
     }
 
     /// <param name="formats">From the status of that member; null from a release without levels.</param>

@@ -40,9 +40,9 @@ internal readonly record struct RequestStep(string Name, StoreKey? Key, Address 
         ReplicaMergeRequest merge => Writing(new("replica merge", merge.Key, merge.ReplyTo, merge.Ticket, typeof(ReplicaMergeResponse))),
         HintReadRequest read => new("hint read", read.Key, read.ReplyTo, read.Ticket, typeof(ReplicaReadResponse)),
         HintStoreRequest hint => Writing(new("hint store", hint.Key, hint.ReplyTo, hint.Ticket, typeof(ReplicaMergeResponse))),
-        OrderedCall call => Routing(call.Plan.Key, call.Operation, call.Plan.ReplyTo, call.Plan.ReplyTicket, ResponseTo(call)),
+        OrderedCall call => Routing(call.Plan.Key, call.Operation, call.Plan.ReplyTo, ResponseTo(call)),
         OrderedRun { Request: { Commands: [var first, ..], ReplyTo: var caller } } =>
-            Routing(first.Key, first.Operation, caller, ticket: 0, typeof(GatewayRunResponse)),
+            Routing(first.Key, first.Operation, caller, typeof(GatewayRunResponse)),
         CheckedStrongRequest strong => Routing(strong.Plan),
         TransactionRequest { Action: not (TransactionAction.Block or TransactionAction.Await) } request => Routing(request),
         StoreWriteRequest write => new("store write", write.Key, write.ReplyTo, write.Ticket, typeof(StoreWriteResponse)),
@@ -56,8 +56,8 @@ internal readonly record struct RequestStep(string Name, StoreKey? Key, Address 
         ReplicaReadResponse done => (done.Ticket, ErrorOf(done.Outcome, ReplicaOutcome.Done)),
         ReplicaPutResponse done => (done.Ticket, ErrorOf(done.Outcome, ReplicaOutcome.Done)),
         ReplicaMergeResponse done => (done.Ticket, ErrorOf(done.Outcome, ReplicaOutcome.Done)),
-        RegisterResponse done => (done.Ticket, done.Result.Error?.Slug),
-        GatewayOperationResponse done => (done.Ticket, done.Result.Error?.Slug),
+        RegisterResponse done => (0UL, done.Result.Error?.Slug),
+        GatewayOperationResponse done => (0UL, done.Result.Error?.Slug),
         GatewayRunResponse done => (0UL, done.Results[0].Error?.Slug),
         TransactionResponse done => (0UL, done.Error?.Slug),
         StoreWriteResponse done => (done.Ticket, ErrorOf(done.Outcome, StoreOutcome.Done)),
@@ -70,8 +70,8 @@ internal readonly record struct RequestStep(string Name, StoreKey? Key, Address 
 
     public static string? ErrorOf(LeaderResponse response) => response.Error?.Slug ?? ErrorOf(response.Outcome, LeaderOutcome.Done);
 
-    private static RequestStep Routing(StoreKey key, OrderedOperation operation, Address replyTo, ulong ticket, Type response) =>
-        new(RouteName, key, replyTo, ticket, response) { Operation = operation, IsCarriedBy = task => Has(task, operation) };
+    private static RequestStep Routing(StoreKey key, OrderedOperation operation, Address replyTo, Type response) =>
+        new(RouteName, key, replyTo, 0, response) { Operation = operation, IsCarriedBy = task => Has(task, operation) };
 
     private static RequestStep Routing(RequestPlan strong) => new(RouteName, strong.Key, strong.ReplyTo, 0, typeof(RegisterResponse))
     {
