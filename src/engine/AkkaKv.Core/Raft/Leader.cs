@@ -224,7 +224,9 @@ internal sealed class Leader
         bool isLate = isWaiting && _state.Now >= progress.RetryAt;
         if (isLate)
             _replicator.Retry(progress);
-        if (isLate || _isRoundDue || progress.CommitSent < Log.Commit)
+
+        // While later entries wait for their commit, another message follows soon. So a busy log sends no message for a commit alone.
+        if (isLate || _isRoundDue || (progress.CommitSent < Log.Commit && Log.Commit == Log.Last.Index))
             _replicator.SendHeartbeat(progress, needsResponse: isLate || _isRoundDue, AdmissionOf(progress), IsBusy);
         isWaiting |= _isRoundDue;
         progress.RetryAt = !isWaiting ? null : isLate || progress.RetryAt is null ? _state.Now + Options.RetryPeriod : progress.RetryAt;
