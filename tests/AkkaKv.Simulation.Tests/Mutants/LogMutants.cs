@@ -129,9 +129,9 @@ internal static class LogMutants
         {
             Drill = FailConditionAtOldLeader,
         },
-        new("takes a reply from an earlier term", LogPromise.ExactlyOnce, 121, new() { TakesOldReplies = true })
+        new("takes a reply from an earlier term", LogPromise.ExactlyOnce, 1, new() { TakesOldReplies = true })
         {
-            Faults = [LogFault.Transfer, LogFault.OneWayCut],
+            Drill = DelayReplyOfFailedCondition,
         },
     ];
 
@@ -179,6 +179,21 @@ internal static class LogMutants
         Array.ForEach([.. drill.World.Nodes.Where(node => node != old)], other => drill.Cut(old, other));
         drill.World.Clients[old.Number].Begin(ring: 0, key: 0, writes: true, onlyIfEven: true);
         drill.World.RunFor(5 * Ticks.Second);
+    }
+
+    // A condition fails in one term, and holds in the next. Both replies are still on their way then.
+    private static void DelayReplyOfFailedCondition(LogDrill drill)
+    {
+        (LogNode leader, LogNode next, LogNode far) = (drill.Leader, drill.Followers[0], drill.Followers[1]);
+        drill.Write(far);
+        drill.World.Network.Latency = (from, to) => to == far.Number && from != to ? 5 * Ticks.Second : Ticks.Second / 1000;
+        drill.World.Clients[far.Number].Begin(ring: 0, key: 0, writes: true, onlyIfEven: true);
+        drill.World.RunFor(Ticks.Second / 10);
+        drill.Write(leader);
+        LogHost host = leader.HostOf(drill.Log)!;
+        host.Post(() => host.Member.Leader!.TransferTo(next.HostOf(drill.Log)!.Rank));
+        drill.World.RunFor(60 * Ticks.Second);
+        drill.World.Checker.CheckEnd();
     }
 
     private static LogMutation Receiving(Func<LogHost, RaftMessage, RaftMessage> change) =>
