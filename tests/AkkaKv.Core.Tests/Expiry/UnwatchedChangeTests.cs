@@ -1,6 +1,4 @@
-using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Ring;
 using AkkaKv.Core.Tests.Harness;
 
 namespace AkkaKv.Core.Tests.Expiry;

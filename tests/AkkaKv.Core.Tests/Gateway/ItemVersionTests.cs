@@ -13,7 +13,7 @@ public sealed class ItemVersionTests
     [InlineData(true, true)]
     public void Only_the_put_of_a_restore_chooses_the_version_of_an_item(bool isRestore, bool keepsVersion)
     {
-        var world = Harness.OrderWorld.Of(nodes: 3);
+        var world = OrderWorld.Of(nodes: 3);
         EntryKey key = EntryKey.FromText("memcached", "k");
         var put = new PutRequest("changed"u8.ToArray(), Item) { WrittenAt = isRestore ? world.WallNow : null };
 

@@ -1,5 +1,4 @@
 using AkkaKv.Api;
-using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Transactions;

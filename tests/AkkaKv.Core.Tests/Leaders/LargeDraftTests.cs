@@ -2,12 +2,8 @@ using System.Text;
 using AkkaKv.Api;
 using AkkaKv.Commands.Collections;
 using AkkaKv.Commands.Values;
-using AkkaKv.Core.Intents;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
-using AkkaKv.Core.Pages;
-using AkkaKv.Core.Replica;
-using AkkaKv.Core.Ring;
 using AkkaKv.Core.Tests.Harness;
 using AkkaKv.Core.Transactions;
 

@@ -1,6 +1,5 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Ring;
 using AkkaKv.Core.Tests.Harness;
 using AkkaKv.Core.Transactions;
 

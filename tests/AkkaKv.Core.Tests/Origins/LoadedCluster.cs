@@ -1,8 +1,6 @@
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Leaders;
-using AkkaKv.Core.Replica;
-using AkkaKv.Core.Ring;
 using AkkaKv.Core.Tests.Harness;
 
 namespace AkkaKv.Core.Tests.Origins;

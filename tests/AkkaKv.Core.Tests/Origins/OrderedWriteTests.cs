@@ -5,12 +5,9 @@ using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Leaders;
 using AkkaKv.Core.Membership;
-using AkkaKv.Core.Operations;
-using AkkaKv.Core.Registers;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Replication;
 using AkkaKv.Core.Tests.Harness;
-using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Tests.Origins;
 

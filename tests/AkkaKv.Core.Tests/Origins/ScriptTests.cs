@@ -1,12 +1,7 @@
 using AkkaKv.Api;
-using AkkaKv.Core.Coordination;
-using AkkaKv.Core.Gateway;
-using AkkaKv.Core.Intents;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Leaders;
-using AkkaKv.Core.Ring;
 using AkkaKv.Core.Tests.Harness;
-using AkkaKv.Core.Transactions;
 
 namespace AkkaKv.Core.Tests.Origins;
 

@@ -1,8 +1,5 @@
 using AkkaKv.Api;
-using AkkaKv.Api.Structures;
-using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
-using AkkaKv.Core.Intents;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Leaders;
 using AkkaKv.Core.Ring;

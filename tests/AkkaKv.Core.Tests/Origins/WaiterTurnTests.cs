@@ -1,7 +1,4 @@
-using AkkaKv.Core.Gateway;
-using AkkaKv.Core.Intents;
 using AkkaKv.Core.Tests.Harness;
-using AkkaKv.Core.Transactions;
 
 namespace AkkaKv.Core.Tests.Origins;
 

@@ -1,10 +1,8 @@
-using System.Text;
 using AkkaKv.Api;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Pages;
-using AkkaKv.Core.Ring;
 using AkkaKv.Core.Tests.Harness;
 
 namespace AkkaKv.Core.Tests.Pages;

@@ -2,7 +2,6 @@ using System.Text;
 using AkkaKv.Api;
 using AkkaKv.Api.Structures;
 using AkkaKv.Core.Hints;
-using AkkaKv.Core.Replica;
 using AkkaKv.Core.Tests.Harness;
 
 namespace AkkaKv.Core.Tests.Pages;

@@ -1,5 +1,4 @@
 using AkkaKv.Core.Raft;
-using AkkaKv.Core.Registers;
 using AkkaKv.Core.Tests.Harness;
 using static AkkaKv.Core.Tests.Registers.RegisterWorld;
 

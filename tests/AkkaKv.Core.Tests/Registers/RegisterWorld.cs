@@ -1,7 +1,6 @@
 using System.Text;
 using AkkaKv.Api;
 using AkkaKv.Core.Gateway;
-using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Registers;
 using AkkaKv.Core.Tests.Harness;

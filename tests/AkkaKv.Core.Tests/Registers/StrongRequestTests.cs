@@ -1,10 +1,7 @@
 using AkkaKv.Api;
-using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Leaders;
-using AkkaKv.Core.Operations;
 using AkkaKv.Core.Raft;
-using AkkaKv.Core.Registers;
 using AkkaKv.Core.Tests.Harness;
 using static AkkaKv.Core.Tests.Registers.RegisterWorld;
 

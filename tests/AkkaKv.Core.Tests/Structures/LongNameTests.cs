@@ -1,7 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Pages;
-using AkkaKv.Core.Ring;
 using AkkaKv.Core.Structures;
 using AkkaKv.Core.Tests.Harness;
 using AkkaKv.Core.Versions;

@@ -9,7 +9,7 @@ public sealed class ComposedCallTests : IAsyncLifetime
     private static readonly EntryKey Key = EntryKey.FromText("b", "k");
     private static readonly PutRequest Value = new("v"u8.ToArray());
 
-    private readonly KvNode _node = OpenNode.Voting(loops: 2);
+    private readonly KvNode _node = OpenNode.Of(loops: 2);
 
     private IKeyValueStore Store => _node;
 

@@ -20,6 +20,6 @@ public sealed class FormatLevelTests
         Hello older = RawPeer.HelloFrom("b", "a", MessageClass.Control) with { ProtocolMin = 9, ProtocolMax = 9 };
         (var socket, HelloAnswer answer) = await RawPeer.DialAsync(node.Bind(), older);
         socket.Dispose();
-        answer.Refusal.ShouldEndWith("b speaks 9 to 9. Upgrade the older node.");
+        answer.Refusal.ShouldBe(Hello.BesideEarlierRelease("b"));
     }
 }

@@ -13,16 +13,12 @@ using AkkaKv.Storage;
 namespace AkkaKv.Node.Tests.Node;
 
 /// <summary>A whole node named "a" with a store in memory.</summary>
+/// <remarks>With peers it has no logs, and so is ready without a founding.</remarks>
 internal static class OpenNode
 {
     public static KvNode Of(int loops, params PeerEndpoint[] peers) => Of(loops, TimeProvider.System, peers);
 
-    public static KvNode Of(int loops, TimeProvider clock, params PeerEndpoint[] peers) => Of(loops, clock, votes: false, peers);
-
-    /// <summary>It also orders writes.</summary>
-    public static KvNode Voting(int loops) => Of(loops, TimeProvider.System, votes: true, []);
-
-    private static KvNode Of(int loops, TimeProvider clock, bool votes, PeerEndpoint[] peers)
+    public static KvNode Of(int loops, TimeProvider clock, params PeerEndpoint[] peers)
     {
         var self = new NodeId("a");
         var gateway = new GatewayOptions
@@ -35,7 +31,7 @@ internal static class OpenNode
         RingMember[] members = [new RingMember(self), .. peers.Select(peer => new RingMember(peer.Node))];
         var plan = new KvNodePlan(
             new NodePlan(
-                new NodeOptions(self, new RingTopology(1, 64, 1, members), gateway, new ReplicaOptions()) { Votes = votes },
+                new NodeOptions(self, new RingTopology(1, 64, 1, members), gateway, new ReplicaOptions()) { Votes = peers is [] },
                 loops,
                 new StoreOptions { Node = "a", Cluster = "test", Time = TimeProvider.System, DrawId = () => 7 },
                 DataDirectory: null,
@@ -50,7 +46,11 @@ internal static class OpenNode
     /// <summary>Ends when the node's actors have told each other what they know at the start, or have stopped.</summary>
     public static async Task WaitReadyAsync(KvNode node)
     {
-        while (!node.Stopped.IsCompleted && !(await node.HealthAsync(default)).Value.Ready)
+        long began = TimeProvider.System.GetTimestamp();
+        while (!node.Stopped.IsCompleted && (await node.HealthAsync(default)).Value is { Ready: false } health)
+        {
+            TimeProvider.System.GetElapsedTime(began).ShouldBeLessThan(TimeSpan.FromSeconds(30), string.Join(' ', health.Reasons));
             await Task.Yield();
+        }
     }
 }

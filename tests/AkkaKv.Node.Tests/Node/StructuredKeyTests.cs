@@ -10,7 +10,7 @@ public sealed class StructuredKeyTests : IAsyncLifetime
 {
     private static readonly EntryKey Key = EntryKey.FromText("b", "k");
 
-    private readonly KvNode _node = OpenNode.Voting(loops: 2);
+    private readonly KvNode _node = OpenNode.Of(loops: 2);
 
     private Bucket Bucket => _node.Bucket("b");
 

@@ -139,7 +139,7 @@ public sealed class MemberChangeTests
     }
 
     [Fact]
-    public async Task A_peer_of_the_previous_release_is_welcome()
+    public async Task A_peer_of_the_previous_release_learns_why_it_is_refused()
     {
         await using var node = new TestNode("a", ["b"]);
         node.Runtime.Start();
@@ -147,8 +147,8 @@ public sealed class MemberChangeTests
 
         var (socket, answer) = await RawPeer.DialAsync(node.Runtime.BoundTo!, old);
 
-        answer.Refusal.ShouldBeNull();
-        (answer.Hello with { Class = default, Process = 0 }).ShouldBe(new Hello(10, 11, "test", "a", "b", 64, default));
+        answer.Refusal.ShouldBe(Hello.BesideEarlierRelease("b"));
+        (answer.Hello with { Class = default, Process = 0 }).ShouldBe(new Hello(11, 11, "test", "a", "b", 64, default));
         socket.Dispose();
     }
 

@@ -177,7 +177,7 @@ public sealed class PeerConnectionTests
         (Hello bad, string words) = what switch
         {
             "cluster" => (good with { Cluster = "other" }, "a belongs to cluster 'test'; b belongs to 'other'."),
-            "version" => (good with { ProtocolMin = 12, ProtocolMax = 13 }, "a speaks protocol versions 10 to 11; b speaks 12 to 13."),
+            "version" => (good with { ProtocolMin = 12, ProtocolMax = 13 }, "a speaks protocol versions 11 to 11; b speaks 12 to 13."),
             "name" => (good with { ExpectedPeer = "c" }, "b expected node 'c' at this address; found 'a'."),
             "stranger" => (good with { Node = "z" }, "z is no member of cluster 'test' as node a knows it. Join it with"),
             _ => (good with { RingPartitions = 128 }, "a has a ring of 64 partitions; b has one of 128."),

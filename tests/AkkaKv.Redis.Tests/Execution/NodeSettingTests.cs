@@ -5,23 +5,6 @@ namespace AkkaKv.Redis.Tests.Execution;
 /// <summary>Commands whose replies depend on the settings of their node.</summary>
 public sealed class NodeSettingTests
 {
-    [Fact]
-    public async Task Commands_that_the_previous_release_lacks_wait_for_the_format_level()
-    {
-        await using ObservedStore store = await ObservedStore.StartAsync(("Cluster:FormatLevelMax", "5"));
-        TestNode node = new TestNode(store).Open(access: null);
-
-        foreach (string command in "set k 1 ifne 2,delex k,digest k,hsetex k fields 1 a 1,hgetex k fields 1 a,hgetdel k fields 1 a".Split(','))
-        {
-            (await node.AskAsync($"{command};exists k")).ShouldMatch("^-ERR .* needs format level 6.* :0$");
-            (await node.AskAsync($"multi;incr k;{command};exec;exists k")).ShouldMatch("needs format level 6.* -EXECABORT .* :0$");
-            (await node.AskAsync($"eval \"redis.call('incr', 'k') redis.pcall(unpack(ARGV))\" 1 k {command};exists k"))
-                .ShouldMatch("^-ERR .* needs format level 6.* :0$");
-        }
-
-        (await node.AskAsync("set k ifeq ex 9;get k")).ShouldBe("+OK $4 ifeq");
-    }
-
     [Theory]
     [InlineData("always", @"^\+OK \*2 :1 :0 \*2 :1 :0$")]
     [InlineData("interval", @"^\+OK \*2 :0 :0 -ERR WAITAOF cannot be used")]

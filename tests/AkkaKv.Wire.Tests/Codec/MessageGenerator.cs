@@ -10,7 +10,6 @@ using AkkaKv.Core.Histories;
 using AkkaKv.Core.Ids;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
-using AkkaKv.Core.Operations;
 using AkkaKv.Core.Pages;
 using AkkaKv.Core.Reaping;
 using AkkaKv.Core.Registers;

@@ -1,6 +1,5 @@
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Reaping;
-using AkkaKv.Core.Replica;
 using AkkaKv.Wire.Codec;
 using Google.Protobuf.Reflection;
 

@@ -9,17 +9,14 @@ using AkkaKv.Core.Ids;
 using AkkaKv.Core.Intents;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
-using AkkaKv.Core.Operations;
 using AkkaKv.Core.Reaping;
 using AkkaKv.Core.Recovery;
-using AkkaKv.Core.Registers;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Topology;
 using AkkaKv.Core.Transactions;
 using AkkaKv.Core.Transfer;
 using AkkaKv.Core.Trees;
-using AkkaKv.Core.Versions;
 using AkkaKv.Core.Watching;
 
 namespace AkkaKv.Wire.Tests.Codec;
