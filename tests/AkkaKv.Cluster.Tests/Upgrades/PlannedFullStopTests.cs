@@ -24,7 +24,7 @@ public sealed class PlannedFullStopTests(ITestOutputHelper output)
         {
             using AkkaKvClient client = cluster.ConnectAsAdmin(cluster.Nodes);
             (var data, var ids) = (new UpgradeData(cluster), new UpgradeIds(cluster, client));
-            await cluster.RunToolAsync(0, ["cluster", "upgrade-check", "--wait", .. cluster.ToolLogin()]);
+            await RunPreviousToolAsync(cluster, ["cluster", "upgrade-check", "--wait", .. cluster.ToolLogin()]);
             await using UpgradeRedisLoad redis = new(cluster, 0), oneAcknowledgement = new(cluster, 1), ownN = new(cluster, 2);
             await using var payments = new UpgradePayments(cluster);
             await UseAsync();
