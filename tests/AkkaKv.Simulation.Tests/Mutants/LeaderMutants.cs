@@ -38,6 +38,8 @@ internal static class LeaderMutants
         Of("seals a log with prepares", LogDrills.ChangeMembersDuringPrepare, ActorRole.Groups, () => OfLeaders(ForgetPreparesAtTheEnd)),
         Of("a follower does not sync a strong key", LogDrills.CutPowerAfterStrongWrite, ActorRole.Groups,
             () => new ChangesInput(SyncsNoStrongKey), Durability.None),
+        Of("a forgetful voter counts at once", LogDrills.CutPowerBesideLaggingVoter, ActorRole.Groups,
+            () => new ChangesInput(HidesPowerCuts), Durability.None),
         new(Prefix + "a read passes the changes of a transaction across groups, in a sweep", TransactionChecker.Serial,
             Mutant.Changing(ActorRole.Groups, IgnoresOtherGroups))
         {
@@ -114,6 +116,15 @@ internal static class LeaderMutants
             entry.Kind == EntryKind.Data && EntryBody.Of(entry)!.Writes.Any(static write => write.Key.IsStrong)
                 ? new LogEntry(entry.Id, entry.Kind, entry.Body, entry.Outcomes) { NeedsSync = false }
                 : entry;
+    }
+
+    private static Message HidesPowerCuts(IActorContext context, Message message)
+    {
+        return message is RaftEnvelopes batch ? batch with { Envelopes = Array.ConvertAll(batch.Envelopes, Changed) } : message;
+
+        static RaftEnvelope Changed(RaftEnvelope one) => one.Message is VoteResponse vote
+            ? one with { Message = vote with { Responder = vote.Responder with { IsForgetful = false } } }
+            : one;
     }
 
     private static void ReleasePreparedKeys(Leadership leader)

@@ -147,6 +147,25 @@ internal static class LogDrills
         }
     }
 
+    /// <summary>The leader loses an acknowledged entry in a power cut. One follower has missed it, and the other is slow.</summary>
+    public static void CutPowerBesideLaggingVoter(RacingCluster cluster)
+    {
+        for (int round = 0; round < 3 && cluster.Violation is null; round++)
+        {
+            (SimNode leader, SimNode[] followers) = (cluster.LeaderOf(cluster.A), cluster.FollowersOf(cluster.A));
+            (SimNode holder, SimNode lagging) = (followers[0], followers[1]);
+            cluster.Network.Loses = (_, to, part) => part is AppendRequest && to.Node == lagging.Id;
+            cluster.Succeed(cluster.Command(leader, cluster.A, Append));
+            cluster.Network.Loses = (from, _, part) => from == holder.Id ? part is RaftMessage : from == leader.Id && part is VoteRequest;
+            cluster.World.Crash(leader, losesPower: true);
+            cluster.World.Boot(leader);
+            cluster.Pass(seconds: 6);
+            cluster.Network.Loses = null;
+            cluster.Pass(seconds: 8);
+            cluster.Commit(lagging, (cluster.A, Read));
+        }
+    }
+
     /// <summary>Both accounts have an acknowledged write that stays prepared, until the network loses nothing again.</summary>
     public static void CommitWithoutDecision(RacingCluster cluster)
     {

@@ -29,10 +29,14 @@ internal sealed partial class MessageGenerator
     private RaftMessage OfLog(ulong term)
     {
         (var last, var responder, long index) = (new EntryId(term / 2, 1 + Epoch()), new Responder(Random.NextUInt64() | 1, Flip()), Epoch());
+        responder = responder with { IsForgetful = Flip() };
         return Random.Next(8) switch
         {
             0 => new AppendRequest(term, Term(), last, [.. Some(() => Bytes(300)).Select(Entry)], index),
-            1 => new Heartbeat(term, Term(), index, Flip()) { Admission = Flip() ? null : new Admission(Random.NextUInt64(), Epoch()) },
+            1 => new Heartbeat(term, Term(), index, Flip())
+            {
+                Admission = Flip() ? null : new Admission(Random.NextUInt64(), Epoch()), IsBusy = Flip(),
+            },
             2 => new SnapshotRequest(term, Term(), new LogPrefix(last, Term())),
             3 => new TimeoutNow(term, Term()),
             4 => new AppendResponse(term, Term(), responder, index, index / 2) { ContinueAfter = Flip() ? null : last },
