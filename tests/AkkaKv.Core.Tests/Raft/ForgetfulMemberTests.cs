@@ -20,6 +20,9 @@ public sealed class ForgetfulMemberTests
     // It gets no message and makes no pass.
     private int? _stopped;
 
+    // The direction of a link that loses all messages.
+    private (int From, int To)? _cut;
+
     private RaftMember? Leader => Array.Find(_members, static member => member.Leader is not null);
 
     [Theory]
@@ -90,6 +93,17 @@ public sealed class ForgetfulMemberTests
         Leader.ShouldBe(_members[Holder]);
     }
 
+    [Fact]
+    public void The_holder_does_not_wait_for_a_voter_that_cannot_hear_it_but_has_shown_a_shorter_log()
+    {
+        Open(isForgetful: true);
+        _cut = (Holder, Lagging);
+
+        Run(TimeSpan.FromSeconds(1));
+
+        Leader.ShouldBe(_members[Holder]);
+    }
+
     private void Open(bool isForgetful)
     {
         _members = [.. new[] { Restarted, Holder, Lagging }.Select(rank => new RaftMember(
@@ -125,7 +139,7 @@ public sealed class ForgetfulMemberTests
             foreach ((int rank, RaftMember member) in _members.Index().Where(one => one.Index != _stopped))
             {
                 member.BeginPass(_now);
-                foreach ((int from, SendMessage send) in arrived.Where(one => one.Send.To == rank))
+                foreach ((int from, SendMessage send) in arrived.Where(one => one.Send.To == rank && _cut != (one.From, rank)))
                     member.Receive(from, send.Message);
                 RaftEffect[] effects = [.. member.EndPass()];
                 _inFlight.AddRange(effects.OfType<SendMessage>().Select(send => (rank, send)));

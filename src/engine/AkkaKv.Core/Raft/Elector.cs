@@ -23,6 +23,9 @@ internal sealed class Elector(MemberState state, RandomSource random)
     // Since when each pre-vote has had such a majority; null for none.
     private TimeSpan? _waitingSince;
 
+    // By voter: until when it is not awaited, because its own pre-vote has shown a log that is not longer. Its responses may be lost.
+    private readonly TimeSpan[] _shownUntil = new TimeSpan[state.Options.Voters];
+
     // The highest term of any voter that has responded.
     private ulong _seenTerm;
 
@@ -53,7 +56,7 @@ internal sealed class Elector(MemberState state, RandomSource random)
     private RaftOptions Options => state.Options;
 
     // When the pre-vote wins without the voters that it awaits; null if it awaits none.
-    private TimeSpan? WaitEnd => PreVote is { Awaited: not 0 and var awaited }
+    private TimeSpan? WaitEnd => Awaited() is not 0 and var awaited
         ? _waitingSince + (Options.Timeout * ((awaited & state.Reachable) == 0 ? UnreachableWaitTimeouts : ReachableWaitTimeouts))
         : null;
 
@@ -80,6 +83,8 @@ internal sealed class Elector(MemberState state, RandomSource random)
     /// <summary>A member without a leader has got a pre-vote. Of two rivals only the better one continues, so no vote is split.</summary>
     public void OnRival(int rival, VoteRequest preVote, bool isGranted)
     {
+        if (!state.Log.Last.Precedes(preVote.Last))
+            _shownUntil[rival] = state.Now + Options.Timeout;
         if (AwaitsVotes)
             return;
         if (preVote.Last.Precedes(state.Log.Last))
@@ -147,6 +152,14 @@ internal sealed class Elector(MemberState state, RandomSource random)
         campaign.Grant(Options.Self, state.Responder);
         state.SendToVoters(new VoteRequest(term, campaign.Attempt, state.Log.Last, stage == CampaignStage.PreVote, state.IsRecovering));
         return campaign;
+    }
+
+    private uint Awaited()
+    {
+        uint awaited = PreVote?.Awaited ?? 0;
+        for (int voter = 0; voter < _shownUntil.Length; voter++)
+            awaited &= state.Now < _shownUntil[voter] ? ~(1u << voter) : uint.MaxValue;
+        return awaited;
     }
 
     private bool IsBetter(int rival, VoteRequest request) =>
