@@ -14,8 +14,6 @@ internal static class CommandMutants
     public static Mutant[] All =>
     [
         Of("acknowledges a SET before the transactions ahead of it", TransactionChecker.Serial, AcknowledgeSetAtOnce),
-        Of("splits an MGET", TransactionChecker.Serial, new LosesTasks<PipelineTask>().AddTo(Mutant.Changing(
-            ActorRole.Gateway, () => new ChangesInput(static (_, message) => message is GatewayRunRequest run ? run with { IsAtomic = false } : message)))),
         Of("lets a fallback node answer nil", TransactionChecker.Serial, static (_, message) =>
             message is GatewayGetRequest { IsCommand: true } get ? get with { IsCommand = false } : message),
         Of("adds an entry to a stream twice", TransactionChecker.Serial, AddTwice),

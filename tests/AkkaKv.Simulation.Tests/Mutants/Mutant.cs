@@ -130,7 +130,7 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
         }),
         new("has a disk that lies about syncs", Store, new WorldSeams { Disk = disk => new LyingDisk(disk) }),
         new("has a disk that returns other bytes", Store, new WorldSeams { Disk = disk => new ForgingDisk(disk) }),
-        OfChange("skips the epoch in which both rings are written to", Overlap, ActorRole.RingManager, () => new SkipsWritingBoth()),
+        OfChange("skips the epoch in which both rings are written to", Overlap, ActorRole.Gateway, () => new SkipsWritingBoth()),
         new("proposes another value than the accepted one", OneLine,
             Changing(ActorRole.Topology, () => new Unchanged(), actor => actor is ProposalActor ? new IgnoresAcceptedValues() : null))
         {

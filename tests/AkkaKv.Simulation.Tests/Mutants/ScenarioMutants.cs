@@ -29,7 +29,7 @@ internal static class ScenarioMutants
         {
             Scenario = static run => run with { Formats = FormatScenario.Newest, Operations = 20 },
         },
-        new("scenario: repeats commands after two disks were lost in turn", OrderChecker.Popped, WithLostDisks(RepeatLateCommands))
+        new("scenario: repeats commands after two disks were lost in turn", OrderChecker.Once, WithLostDisks(RepeatLateCommands))
         {
             Scenario = static run => run with { Nodes = 3, Roomy = true, Schedule = static _ => [Wipe(0, at: 0), Wipe(1, at: 8 * Second)] },
             Changes = Occurrence.Never,

@@ -10,7 +10,7 @@ using AkkaKv.Core.Transfer;
 namespace AkkaKv.Simulation.Tests.Mutants;
 
 /// <summary>
-/// Goes directly to the new ring: skips the epoch in which both rings are written to, so nothing is fetched.
+/// Plans its requests by the new ring at once, and skips the epoch in which both rings are written to.
 /// </summary>
 internal sealed class SkipsWritingBoth : Mutation
 {
@@ -18,7 +18,7 @@ internal sealed class SkipsWritingBoth : Mutation
 
     public override Message? In(IActorContext context, Message message)
     {
-        if (message is not RingTopologyAdopted { Topology: var topology })
+        if (message is not RingChanged { Ring.Topology: var topology })
             return message;
         if (topology.SecondMembers is not { } second)
         {
@@ -28,7 +28,7 @@ internal sealed class SkipsWritingBoth : Mutation
 
         // Reads use the old ring first and the new one afterwards.
         bool isFirst = _settled is null || Names(_settled) == Names(topology.Members);
-        return new RingTopologyAdopted(topology with { Members = isFirst ? second : topology.Members, SecondMembers = null });
+        return new RingChanged(RingSnapshot.Of(topology with { Members = isFirst ? second : topology.Members, SecondMembers = null }));
     }
 
     private static string Names(IReadOnlyList<RingMember> members) =>
