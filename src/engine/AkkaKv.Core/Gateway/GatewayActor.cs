@@ -133,9 +133,9 @@ public sealed class GatewayActor : Actor
         var all = new Quorum(Ring.ReplicaCount, Ring.ReplicaCount, Ring.ReplicaCount, Strict: true, request.Timeout ?? Options.Timeout);
         StoreKey key = strong.Hashed ?? StoreKey.Holding(request.Bucket, request.Steps[0].Key.Span);
         RequestPlan plan = _planner.PlanOf(context, key, all, strong.ReplyTo);
-        if (RegisterSnapshots.NodeOf(request) is { } keeper)
+        if (RegisterSnapshots.NodeOf(request) is { } holder)
         {
-            Adoption.Begin(context, new SnapshotCoordinator(plan, request, keeper));
+            Adoption.Begin(context, new SnapshotCoordinator(plan, request, holder));
             return;
         }
 

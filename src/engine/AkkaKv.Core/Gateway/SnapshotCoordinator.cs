@@ -7,11 +7,11 @@ using AkkaKv.Core.Registers;
 namespace AkkaKv.Core.Gateway;
 
 /// <summary>Reads a further page of a strong key's snapshot. That is in the memory of one node, so the read bypasses the log.</summary>
-internal sealed class SnapshotCoordinator(RequestPlan plan, StrongRequest request, NodeId keeper) : Actor
+internal sealed class SnapshotCoordinator(RequestPlan plan, StrongRequest request, NodeId holder) : Actor
 {
     public override void Start(IActorContext context)
     {
-        int rank = plan.Owners.RankOf(keeper);
+        int rank = plan.Owners.RankOf(holder);
         if (rank < 0 || !plan.IsReachable(rank))
         {
             End(context, PartErrors.SnapshotGone());
@@ -19,7 +19,7 @@ internal sealed class SnapshotCoordinator(RequestPlan plan, StrongRequest reques
         }
 
         context.Send(plan.ReplicaOf(rank), new RegisterSnapshotRequest(plan.Key, request, context.Self));
-        context.StartTimer(plan.Quorum.Timeout, new RegisterResponse(StrongErrors.NoMajority(mayAppear: false, [keeper.Name])));
+        context.StartTimer(plan.Quorum.Timeout, new RegisterResponse(StrongErrors.NoMajority(mayAppear: false, [holder.Name])));
     }
 
     public override void Receive(IActorContext context, Message message)
