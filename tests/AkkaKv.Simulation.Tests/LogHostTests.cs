@@ -24,16 +24,11 @@ public sealed class LogHostTests
     private SimNode Leader => World.NodeOf(_leaders.MaxBy(static one => one.Key.Epoch).Value.Node);
 
     [Fact]
-    public void An_idle_cluster_sends_no_message_of_a_log()
-    {
-        Start(nodes: 5);
-        _cluster.Pass(seconds: 2);
-        _sent.Clear();
+    public void An_idle_cluster_sends_no_message_of_a_log() => IsSilent(nodes: 5, partitions: 4);
 
-        _cluster.Pass(seconds: 30);
-
-        _sent.ShouldBeEmpty();
-    }
+    [Fact]
+    [Trait(Tier.Name, Tier.Full)]
+    public void Nor_do_a_hundred_idle_members() => IsSilent(nodes: 100, partitions: 128);
 
     [Fact]
     public void No_command_fails_while_all_owners_are_replaced()
@@ -167,11 +162,22 @@ public sealed class LogHostTests
 
     private static StagedChange Leave(SimNode node) => new(ChangeKind.Leave, node.Id, null);
 
-    private void Start(int nodes, int machines = 0, string? layout = null)
+    private void Start(int nodes, int machines = 0, string? layout = null, WorldSeams? seams = null)
     {
-        _cluster = new DistantCluster(layout, nodes, machines);
+        _cluster = new DistantCluster(layout, nodes, machines, seams: seams);
         World.Observers.Add(new Listener(this));
         Count(node: 0);
+    }
+
+    private void IsSilent(int nodes, int partitions)
+    {
+        Start(nodes, seams: new WorldSeams { Shape = shape => shape with { Partitions = partitions } });
+        _cluster.Pass(seconds: 2);
+        _sent.Clear();
+
+        _cluster.Pass(seconds: 30);
+
+        _sent.ShouldBeEmpty();
     }
 
     private void Restart(SimNode node)
