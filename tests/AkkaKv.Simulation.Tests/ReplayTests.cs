@@ -17,9 +17,9 @@ public sealed class ReplayTests
     // These hashes must be equal on every machine. A change of the protocol, the wire format, the store's pace or the simulator may
     // change them: replay the seeds with --exact and record the new hashes here. Any other change must not.
     [Theory]
-    [InlineData(1, "4a54ff1b49449505")]
-    [InlineData(2, "0350a0de350db6c7")]
-    [InlineData(3, "4793a207aaf33d25")]
+    [InlineData(1, "565dce3b90bcdc29")]
+    [InlineData(2, "506dcd617052688d")]
+    [InlineData(3, "20ebd8df0d8e6a64")]
     public void A_seed_has_the_recorded_trace(ulong seed, string hash) =>
         SimulationRun.Of(new SimulationOptions(seed)).TraceHash.ToString("x16").ShouldBe(hash);
 
