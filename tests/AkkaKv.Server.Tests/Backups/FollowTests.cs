@@ -125,7 +125,8 @@ public sealed class FollowTests : IDisposable
                 await follower.NextInstantAsync();
             }
 
-            (FolderBytes() - withBase).ShouldBeInRange(100 * ValueBytes, 102 * ValueBytes);
+            // A store has each ordered write twice: in its entry of the replicated log, and under its key.
+            (FolderBytes() - withBase).ShouldBeInRange(2 * 100 * ValueBytes, 2 * 101 * ValueBytes);
         }
 
         using (FileStream tail = File.OpenWrite(Directory.GetFiles(Backups, "*.tail", SearchOption.AllDirectories).Min()!))
