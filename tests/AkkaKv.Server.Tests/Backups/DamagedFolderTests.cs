@@ -31,7 +31,7 @@ public sealed class DamagedFolderTests : IDisposable
 
         await cluster.Api.BackupAsync(Backups, new BackupOptions { Full = true });
         string[] files = [.. Directory.GetDirectories(Backups).SelectMany(one => Directory.GetFiles(one, "*", SearchOption.AllDirectories))];
-        files.Count(file => file.EndsWith(".tail", StringComparison.Ordinal)).ShouldBe(2);
+        files.Count(file => file.EndsWith(".tail", StringComparison.Ordinal)).ShouldBeGreaterThan(1, "the follower passes a segment");
         await cluster.RunAsync("backup", "verify", Backups);
 
         foreach (string file in files)

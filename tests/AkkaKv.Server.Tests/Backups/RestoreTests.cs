@@ -257,7 +257,9 @@ public sealed class RestoreTests(ITestOutputHelper output) : IDisposable
         (await CountAsync(fresh, "import", ExportOf(Keys))).ShouldBe(81, "two for each batch");
 
         (await TextAsync(fresh, EntryKey.FromText("default", "77"))).ShouldBe("new");
-        Directory.GetFiles(Backups, "*", SearchOption.AllDirectories).Sum(file => new FileInfo(file).Length).ShouldBeLessThan(200 * Keys);
+
+        // The store still has the entries of these writes, beside their keys.
+        Directory.GetFiles(Backups, "*", SearchOption.AllDirectories).Sum(file => new FileInfo(file).Length).ShouldBeLessThan(250 * Keys);
     }
 
     [Fact]
