@@ -104,6 +104,20 @@ public sealed class ForgetfulMemberTests
         Leader.ShouldBe(_members[Holder]);
     }
 
+    [Fact]
+    public void An_unreachable_voter_that_has_shown_a_longer_log_is_awaited_like_a_reachable_one()
+    {
+        Open(isForgetful: true);
+        Run(Step);
+        Stop(Holder, isReachable: false);
+        Run(TimeSpan.FromSeconds(9));
+
+        Continue();
+        Run(TimeSpan.FromSeconds(1));
+
+        Leader.ShouldBe(_members[Holder]);
+    }
+
     private void Open(bool isForgetful)
     {
         _members = [.. new[] { Restarted, Holder, Lagging }.Select(rank => new RaftMember(

@@ -23,6 +23,9 @@ internal sealed class Elector(MemberState state, RandomSource random)
     // Since when each pre-vote has had such a majority; null for none.
     private TimeSpan? _waitingSince;
 
+    // A rival has shown a longer log since this member last had a leader. It is awaited as if it were reachable.
+    private bool _knowsLongerLog;
+
     // By voter: until when it is not awaited, because its own pre-vote has shown a log that is not longer. Its responses may be lost.
     private readonly TimeSpan[] _shownUntil = new TimeSpan[state.Options.Voters];
 
@@ -57,7 +60,8 @@ internal sealed class Elector(MemberState state, RandomSource random)
 
     // When the pre-vote wins without the voters that it awaits; null if it awaits none.
     private TimeSpan? WaitEnd => Awaited() is not 0 and var awaited
-        ? _waitingSince + (Options.Timeout * ((awaited & state.Reachable) == 0 ? UnreachableWaitTimeouts : ReachableWaitTimeouts))
+        ? _waitingSince
+            + (Options.Timeout * (_knowsLongerLog || (awaited & state.Reachable) != 0 ? ReachableWaitTimeouts : UnreachableWaitTimeouts))
         : null;
 
     // A new attempt would depose this member just when it wins.
@@ -67,7 +71,11 @@ internal sealed class Elector(MemberState state, RandomSource random)
         && (state.IsRecovering ? (~state.Reachable & Options.VoterMask) == 0 : Options.IsMajority(state.Reachable));
 
     /// <summary>The member has a leader. When it loses that one, it campaigns at once.</summary>
-    public void OnLeader() => (PreVote, Vote, _attempts, _yields, _nextAttemptAt, _waitingSince) = (null, null, 0, 0, TimeSpan.Zero, null);
+    public void OnLeader()
+    {
+        (PreVote, Vote, _attempts, _yields, _nextAttemptAt) = (null, null, 0, 0, TimeSpan.Zero);
+        (_waitingSince, _knowsLongerLog) = (null, false);
+    }
 
     /// <summary>Something has changed that may let the next attempt succeed.</summary>
     public void Hurry()
@@ -83,7 +91,9 @@ internal sealed class Elector(MemberState state, RandomSource random)
     /// <summary>A member without a leader has got a pre-vote. Of two rivals only the better one continues, so no vote is split.</summary>
     public void OnRival(int rival, VoteRequest preVote, bool isGranted)
     {
-        if (!state.Log.Last.Precedes(preVote.Last))
+        if (state.Log.Last.Precedes(preVote.Last))
+            _knowsLongerLog = true;
+        else
             _shownUntil[rival] = state.Now + Options.Timeout;
         if (AwaitsVotes)
             return;
