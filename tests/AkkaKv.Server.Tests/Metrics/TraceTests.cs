@@ -99,7 +99,8 @@ public sealed class TraceTests : IAsyncLifetime
         {
             (await client.PutAsync(EntryKey.FromText($"b{number}", "k"), Put, new() { Order = WriteOrder.Replace })).Error.ShouldBeNull();
             string path = $"put b{number}{ToDisk}";
-            await Wait.UntilAsync(path, () => _spans.Count(span => PathOf(span).EndsWith(path, StringComparison.Ordinal)) == 2);
+            await Wait.UntilAsync(path, () => _spans.Where(span => PathOf(span).EndsWith(path, StringComparison.Ordinal))
+                .DistinctBy(span => span.GetTagItem("akkakv.node")).Count() == 2);
         }));
     }
 

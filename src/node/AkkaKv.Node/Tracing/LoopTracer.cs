@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Groups;
 using AkkaKv.Core.Hosting;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Leaders;
@@ -112,17 +113,18 @@ internal sealed class LoopTracer(NodeId node, ActorTable actors, TimeProvider cl
                 foreach (LeaderResponse one in done.Responses.Where(static one => one.Outcome != LeaderOutcome.Pending))
                     Close(to, typeof(LeaderResponses), one.Number, RequestStep.ErrorOf(one));
                 return done;
-            case RaftEnvelopes batch when Array.Exists(batch.Envelopes, static one => one.Message is AppendRequest { Entries: not [] }):
-                return WithParents(batch, TasksNewTo(to.Node));
+            case RaftEnvelopes batch:
+                return WithParents(batch, TasksNewTo(to.Node, log =>
+                    Array.Exists(batch.Envelopes, one => one.Log == log && one.Message is AppendRequest { Entries: not [] })));
             case StoreWriteRequest { Space: StoreSpace.Entries, Sync: not SyncNeed.Later } write:
-                foreach (ActivityContext parent in _unwritten.Concat(TasksNewTo(node)))
+                foreach (ActivityContext parent in _unwritten.Concat(TasksNewTo(node, static _ => true)))
                     Open(RequestStep.Of(write)!.Value, to, parent);
                 _unwritten.Clear();
                 return write;
             case NextProgramsResponse next:
                 foreach (ProgramRequest program in next.Programs)
                 {
-                    if (_open.Find(open => (open.Step.Task as ProgramTask)?.Body.Equals(program.Body) is true) is { } traced)
+                    if (_open.Find(open => (open.Step.Ordered?.Task as ProgramTask)?.Body.Equals(program.Body) is true) is { } traced)
                         TransactionTraces.Note(program, traced.Span.Context);
                 }
 
@@ -136,9 +138,10 @@ internal sealed class LoopTracer(NodeId node, ActorTable actors, TimeProvider cl
         Array.Exists(parents, static parent => parent != default) ? new TracedRequest(batch, default) { ItemParents = parents } : batch;
 
     // A task counts as a part of the next entry that a member gets. A program writes by the commit of its own attempt.
-    private ActivityContext[] TasksNewTo(NodeId member) =>
+    private ActivityContext[] TasksNewTo(NodeId member, Predicate<LogName> getsEntry) =>
     [
-        .. _open.Where(open => open.Step.Task is not (null or ProgramTask or HoldTask) && open.Members.Add(member))
+        .. _open.Where(open => open.Step.Ordered is { Task: not (ProgramTask or HoldTask), Log: var log } && getsEntry(log)
+                && open.Members.Add(member))
             .Select(static open => open.Span.Context),
     ];
 

@@ -28,8 +28,8 @@ internal readonly record struct RequestStep(string Name, StoreKey? Key, Address 
     /// <summary>For a request to an origin: recognizes the tasks that bring it to its leaders. Else null.</summary>
     public Predicate<LeaderTask>? IsCarriedBy { get; private init; }
 
-    /// <summary>For a request to a leader: its task. Else null.</summary>
-    public LeaderTask? Task { get; private init; }
+    /// <summary>For a request to a leader: that request. Else null.</summary>
+    public LeaderRequest? Ordered { get; private init; }
 
     /// <returns>Null for a message without a span.</returns>
     public static RequestStep? Of(Message message) => message switch
@@ -66,7 +66,7 @@ internal readonly record struct RequestStep(string Name, StoreKey? Key, Address 
 
     /// <summary>A task at its leader.</summary>
     public static RequestStep Of(LeaderRequest request, Address origin) =>
-        new("order", Key: null, origin, request.Id.Number, typeof(LeaderResponses)) { Task = request.Task };
+        new("order", Key: null, origin, request.Id.Number, typeof(LeaderResponses)) { Ordered = request };
 
     public static string? ErrorOf(LeaderResponse response) => response.Error?.Slug ?? ErrorOf(response.Outcome, LeaderOutcome.Done);
 
