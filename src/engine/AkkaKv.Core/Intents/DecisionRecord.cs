@@ -4,7 +4,7 @@ using AkkaKv.Core.Kernel;
 namespace AkkaKv.Core.Intents;
 
 /// <summary>What recovery needs to fence the keys of a staged transaction.</summary>
-/// <param name="Holder">The <see cref="TransactionId.Number"/> of its holds.</param>
+/// <param name="Holder">The number of the attempt that had its holds.</param>
 /// <param name="Generation">That of the bucket of all its written keys.</param>
 public sealed record StagedCommit(ulong Holder, long Generation);
 

@@ -7,7 +7,7 @@ namespace AkkaKv.Core.Intents;
 /// <summary>A transaction's change of one key, stored with the key until its outcome is known. See docs/internals/upgrade.md.</summary>
 /// <remarks>It has the commands instead of their effect, so its size does not depend on the size of a collection.</remarks>
 /// <param name="NowMillis">The wall clock for the commands.</param>
-/// <param name="Basis">See <see cref="HeldValue.Basis"/>.</param>
+/// <param name="Basis">What a replay must know of the value on which the commands have run.</param>
 /// <param name="Grows">The commands add a value, so a full disk refuses the intent.</param>
 public sealed record Intent(
     DecisionId Decision, long NowMillis, ReadOnlyMemory<byte> Basis, IReadOnlyList<CommandOperation> Commands, bool Grows)
@@ -18,7 +18,7 @@ public sealed record Intent(
     private const byte DraftFlag = 2;
     private const long LifetimeMillis = 10_000;
 
-    /// <summary>The encoded object of a <see cref="LargeDraft"/>; else empty. The commands then only name the changed keys.</summary>
+    /// <summary>The encoded object of a large draft; else empty. The commands then only name the changed keys.</summary>
     public ReadOnlyMemory<byte> Draft { get; init; }
 
     /// <summary>True when an unordered write has replaced the string of its edits. They precede that write, and leave nothing.</summary>

@@ -151,7 +151,7 @@ public sealed record ReplicaPutResponse(
     /// <summary>The error of <see cref="ReplicaOutcome.StructureRefused"/>.</summary>
     public KvError? Refusal { get; init; }
 
-    /// <inheritdoc cref="OrderVoteResponse.WasMissed"/>
+    /// <summary>Only within a node: a read or a scan may have missed the write, because it was not durable yet.</summary>
     internal bool WasMissed { get; init; }
 
     /// <summary>A step of an upload has left the key as it was, so the other owners get nothing.</summary>

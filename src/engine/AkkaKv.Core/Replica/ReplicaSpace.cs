@@ -129,7 +129,7 @@ internal sealed class ReplicaSpace(StagedRecords<SiblingSet, ReplicaChange> reco
     private static bool HasHiddenRemains(StoreKey key, SiblingSet held, long nowMillis) => RedisDatabases.Contains(key.Bucket)
         && (key.IsStrong ? held.Entries.Summary.HasExpiryBy(nowMillis) : StructuredValue.IsEmptiedAt(held, nowMillis));
 
-    private RecordLife Sweep(IActorContext context, StoreKey key, RecordLife retry)
+    private static RecordLife Sweep(IActorContext context, StoreKey key, RecordLife retry)
     {
         context.Send(new Address(context.Self.Node, ActorRole.Origin, 0), new IntentDue(key));
         return retry;
