@@ -8,7 +8,7 @@ namespace AkkaKv.Cli.Tests.Commands;
 /// <summary>One fake responds for three healthy members. A test replaces a part of its responses.</summary>
 public sealed class UpgradeCheckTests : IDisposable
 {
-    private const string Formats = "{'level':5,'required':5,'canRollBack':false,'waiting':'','newest':5}";
+    private const string Formats = "{'level':6,'required':6,'canRollBack':false,'waiting':'','newest':6}";
 
     private readonly FakeNode _node;
     private Func<FakeRequest, string, FakeAnswer> _answer = static (_, json) => Json(json);
@@ -31,10 +31,9 @@ public sealed class UpgradeCheckTests : IDisposable
     }
 
     [Theory]
-    [InlineData(Formats, true, "5: a rollback is still possible.")]
-    [InlineData("{'level':5,'required':5,'canRollBack':true,'waiting':'Held.','newest':6}", true, "Cluster:FormatLevelMax=5")]
-    [InlineData("{'level':6,'required':6,'canRollBack':false,'waiting':'','newest':6}", false, "6: a rollback is no longer possible.")]
-    public async Task The_check_says_whether_a_rollback_is_possible(string formats, bool canRollBack, string expected)
+    [InlineData(Formats, "Format level 6.")]
+    [InlineData("{'level':5,'required':5,'canRollBack':true,'waiting':'Held.','newest':6}", "Format level 5. Held.")]
+    public async Task The_check_shows_the_format_level_and_offers_no_rollback(string formats, string expected)
     {
         Replace(Formats, formats);
 
@@ -43,12 +42,12 @@ public sealed class UpgradeCheckTests : IDisposable
         run.Code.ShouldBe(ExitCode.Ok, run.Out + run.Error);
         run.Out.ShouldContain(expected);
         using var document = JsonDocument.Parse((await CheckAsync("-o", "json")).Out);
-        document.RootElement.GetProperty("canRollBack").GetBoolean().ShouldBe(canRollBack);
+        document.RootElement.GetProperty("canRollBack").GetBoolean().ShouldBeFalse();
     }
 
     [Theory]
-    [InlineData(Formats, "null", "at format level 1, so it cannot be upgraded node by node")]
-    [InlineData("'level':5", "'level':4", "at format level 4, so it cannot be upgraded node by node")]
+    [InlineData(Formats, "null", "runs an earlier release, so it cannot be upgraded node by node")]
+    [InlineData("'newest':6", "'newest':5", "runs an earlier release, so it cannot be upgraded node by node")]
     [InlineData("settled", "write-new", "have not settled")]
     [InlineData("'clusterId':'c'", "'clusterId':''", "have not settled")]
     [InlineData("'n':3", "'n':3,'noMajority':'Two are lost.'", "The cluster has no majority. Two are lost.")]

@@ -162,7 +162,7 @@ public sealed class DirectoryActorTests
     {
         Receive(new ConfigurationResponse(Cluster with { Phase = TopologyPhase.WriteBothReadOld, Next = [Cluster.Members[0]], Gone = [B, C] }));
         _actor.SentOf<CopiesLost>().Single().Loss.Partitions.ShouldBe([0, 1, 2, 3]);
-        _actor.SentOf<FloorsRaised>().Count().ShouldBe((2 * 4) + 1);
+        _actor.SentOf<FloorsRaised>().Count().ShouldBe(2, "the logs and the histories get the floors");
     }
 
     private static SingleActor Start(IdOptions ids, CounterMark? increment)

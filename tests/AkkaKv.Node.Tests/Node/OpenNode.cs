@@ -5,7 +5,6 @@ using AkkaKv.Core.Node;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
 using AkkaKv.Node.Options;
-using AkkaKv.Node.Peers;
 using AkkaKv.Node.Runtime;
 using AkkaKv.Node.Stores;
 using AkkaKv.Storage;

@@ -4,7 +4,6 @@ using AkkaKv.Api.Backups;
 using AkkaKv.Cli.Tests.Shell;
 using AkkaKv.Client;
 using AkkaKv.Cluster.Tests.Processes;
-using AkkaKv.Core.Ring;
 using AkkaKv.Node.Hosting;
 
 namespace AkkaKv.Server.Tests.Backups;

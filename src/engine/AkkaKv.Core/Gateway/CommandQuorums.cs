@@ -1,6 +1,5 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Coordination;
-using AkkaKv.Core.Intents;
 using AkkaKv.Core.Ring;
 
 namespace AkkaKv.Core.Gateway;

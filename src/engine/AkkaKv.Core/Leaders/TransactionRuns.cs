@@ -1,7 +1,6 @@
 using System.Runtime.InteropServices;
 using AkkaKv.Api;
 using AkkaKv.Commands.Protocol;
-using AkkaKv.Core.Intents;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Pages;

@@ -20,7 +20,6 @@ using AkkaKv.Core.Replica;
 using AkkaKv.Core.Replication;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Topology;
-using AkkaKv.Core.Transactions;
 using AkkaKv.Core.Transfer;
 using AkkaKv.Core.Trees;
 using AkkaKv.Core.Upgrades;

@@ -1,6 +1,5 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Gateway;
-using AkkaKv.Core.Intents;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
 using AkkaKv.Core.Transactions;

@@ -2,7 +2,6 @@ using System.Buffers.Binary;
 using AkkaKv.Core.AntiEntropy;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
-using AkkaKv.Core.Registers;
 using AkkaKv.Core.Ring;
 
 namespace AkkaKv.Core.Recovery;

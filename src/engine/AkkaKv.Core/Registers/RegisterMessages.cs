@@ -3,7 +3,6 @@ using AkkaKv.Api.Structures;
 using AkkaKv.Commands.Values;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
-using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Registers;
 

@@ -1,6 +1,4 @@
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Pages;
-using AkkaKv.Core.Registers;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Replica;

@@ -1,5 +1,4 @@
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Registers;
 using AkkaKv.Core.Trees;
 using AkkaKv.Core.Versions;
 

@@ -1,7 +1,6 @@
 using AkkaKv.Core.Intents;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Pages;
-using AkkaKv.Core.Registers;
 using AkkaKv.Core.Versions;
 
 namespace AkkaKv.Core.Replica;

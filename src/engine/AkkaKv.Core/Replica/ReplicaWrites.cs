@@ -1,6 +1,5 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Registers;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Trees;
 using AkkaKv.Core.Versions;

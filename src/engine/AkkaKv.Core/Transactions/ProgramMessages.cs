@@ -1,4 +1,3 @@
-using AkkaKv.Core.Intents;
 using AkkaKv.Core.Kernel;
 
 namespace AkkaKv.Core.Transactions;

@@ -1,7 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Operations;
-using AkkaKv.Core.Registers;
 
 namespace AkkaKv.Core.Transactions;
 

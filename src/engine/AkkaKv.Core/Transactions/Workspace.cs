@@ -1,6 +1,5 @@
 using AkkaKv.Api;
 using AkkaKv.Commands.Values;
-using AkkaKv.Core.Operations;
 using AkkaKv.Core.Registers;
 
 namespace AkkaKv.Core.Transactions;

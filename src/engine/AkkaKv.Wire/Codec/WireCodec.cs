@@ -1,6 +1,5 @@
 using System.Buffers;
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Replica;
 using AkkaKv.Core.Replication;
 using Google.Protobuf;
 

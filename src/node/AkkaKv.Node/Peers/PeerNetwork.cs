@@ -5,7 +5,6 @@ using AkkaKv.Core.Topology;
 using AkkaKv.Node.Events;
 using AkkaKv.Node.Options;
 using AkkaKv.Wire.Codec;
-using AkkaKv.Wire.Handshake;
 
 namespace AkkaKv.Node.Peers;
 

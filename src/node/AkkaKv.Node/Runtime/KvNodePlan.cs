@@ -2,7 +2,6 @@ using AkkaKv.Core.Ring;
 using AkkaKv.Core.Topology;
 using AkkaKv.Node.Options;
 using AkkaKv.Node.Stores;
-using AkkaKv.Wire.Handshake;
 
 namespace AkkaKv.Node.Runtime;
 

@@ -3,7 +3,6 @@ using AkkaKv.Api;
 using AkkaKv.Api.Overview;
 using AkkaKv.Node.Security;
 using AkkaKv.Storage.Log;
-using AkkaKv.Wire.Handshake;
 using Microsoft.Extensions.Logging;
 
 namespace AkkaKv.Node.Settings;

@@ -2,7 +2,6 @@ using AkkaKv.Core.Ring;
 using AkkaKv.Core.Topology;
 using AkkaKv.Storage;
 using AkkaKv.Storage.Disk;
-using AkkaKv.Wire.Handshake;
 
 namespace AkkaKv.Node.Stores;
 
