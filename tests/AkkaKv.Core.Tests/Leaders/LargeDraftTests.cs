@@ -59,10 +59,11 @@ public sealed class LargeDraftTests
             _world.Run();
             bool isAcknowledged = rename.HasResponse && rename.Finish().Length == 0;
             _world.Loses = static (_, _, _) => false;
-            if (ofAllNodes)
-                Array.ForEach(_world.Nodes, _world.Restart);
-            else
+            if (!ofAllNodes)
                 _world.Split(Owners[0]);
+
+            // A process does not outlive the loss of its writes.
+            Array.ForEach(ofAllNodes ? _world.Nodes : [Owners[0]], _world.Restart);
 
             // Sweeps run meanwhile.
             _world.Advance(TimeSpan.FromSeconds(9));

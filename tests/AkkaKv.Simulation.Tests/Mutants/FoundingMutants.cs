@@ -1,7 +1,7 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Recovery;
+using AkkaKv.Core.Replication;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Topology;
 using AkkaKv.Simulation.World;
@@ -17,7 +17,9 @@ internal static class FoundingMutants
 
     public static WorldSeams VotesBeforeFounding => Mutant.Changing(ActorRole.Groups, () => new ChangesInput(BeginLogsAtOnce));
 
-    public static WorldSeams ReadyBeforeItVotes => Mutant.Changing(ActorRole.Recovery, () => new ClaimsToHaveCaughtUp());
+    /// <summary>The second founder serves its clients through the others, but its members of the logs hear nothing.</summary>
+    public static WorldSeams ReadyBeforeItVotes => Mutant.Changing(ActorRole.Groups, () => new ChangesInput(static (context, message) =>
+        message is RaftEnvelopes && context.Self.Node.Name.EndsWith('2') ? null : message));
 
     private static Message? BeginLogsAtOnce(IActorContext context, Message message)
     {
@@ -26,18 +28,5 @@ internal static class FoundingMutants
         ClusterConfiguration founded = TopologyActor.FirstOf(ring) with { ClusterId = 1, Generation = 1 };
         context.Send(context.Self, new ConfigurationResponse(founded));
         return new RingChanged(RingSnapshot.Of(founded.Ring));
-    }
-
-    private sealed class ClaimsToHaveCaughtUp : Mutation
-    {
-        public override Message? In(IActorContext context, Message message)
-        {
-            if (message is RingChanged { Ring.Topology.IsFounded: false })
-                context.Send(context.Self with { Role = ActorRole.Topology }, new FounderCaughtUp());
-            return message;
-        }
-
-        public override Message? Out(IActorContext context, Address to, Message message) =>
-            message is RecoveryStatusResponse status ? status with { Votes = status.IsFounded } : message;
     }
 }

@@ -57,7 +57,7 @@ internal sealed class TrialCoordinator(GatewayTrialRequest request, RingSnapshot
         }
     }
 
-    // An owner reads a strong key without a leader. While an owner is away, another one may be unable to vote until it returns.
+    // While an owner is away, another one may be unable to vote until it returns.
     private IEnumerable<byte[]> VotedNamesOf(NodeId self, string bucket) => Names
         .Where(name => ring.OwnersOf(ring.PartitionOf(StoreKey.Holding(bucket, name))) is var owners
             && owners.Contains(self) && owners.All(reachability.IsReachable))
