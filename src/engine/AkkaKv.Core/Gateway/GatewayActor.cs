@@ -220,7 +220,8 @@ public sealed class GatewayActor : Actor
         if (!Options.Votes || !Ring.IsFounded || !RedisDatabases.TakesCommands(request.Key.Bucket))
             return request.ReplyTo;
         (Address origin, TimeSpan deadline) = (OriginOf(context), context.Now + quorum.Timeout);
-        return context.Spawn(ActorRole.Request, new PlainWriteCoordinator(Ring.Buckets.Current(key), request.ReplyTo, origin, deadline));
+        var coordinator = new PlainWriteCoordinator(Ring.Buckets.Current(key), quorum.W, request.ReplyTo, origin, deadline);
+        return context.Spawn(ActorRole.Request, coordinator);
     }
 
     private void OnOperation(IActorContext context, GatewayOperationRequest request)

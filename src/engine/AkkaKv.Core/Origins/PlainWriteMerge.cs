@@ -21,8 +21,9 @@ internal sealed class PlainWriteMerge(LeaderCalls calls, PlainWriteStored write)
         };
         (OriginView view, Group group) = (calls.View, calls.View.Groups.Of(write.Key));
 
-        // The R of the bucket's commands meets its plain writes, also if these are on a single owner.
-        int read = CommandQuorums.OfCommand(view.Options, view.Ring, write.Key.Bucket, RequestOptions.Default).R;
+        // The copies that the leader reads must meet those of the write, also if its request or its bucket has a single owner.
+        int ofBucket = CommandQuorums.OfCommand(view.Options, view.Ring, write.Key.Bucket, RequestOptions.Default).R;
+        int read = Math.Max(ofBucket, write.W == 1 ? view.Ring.ReplicaCount : 0);
         int copies = Math.Min(read, view.CountReachable(group.Address.Voters));
         calls.Begin(context, group.Address, new LeaderCall(barrier, OnEnded)
         {
