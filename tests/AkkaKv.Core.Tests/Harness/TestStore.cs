@@ -32,6 +32,8 @@ internal sealed class TestStore(TestWorld world, NodeId node, ulong actorId) : I
     /// <summary>The disk is nearly full: the store takes only writes that free space.</summary>
     public bool IsFull { get; set; }
 
+    public bool IsFilling { get; set; }
+
     /// <summary>Any number but 0 lets puts leave before their sync.</summary>
     public ulong Session { get; set; }
 

@@ -65,6 +65,25 @@ public sealed class FullMemberTests
         World.RunAll(Leader, "set k 1").ShouldBe(["OK"]);
     }
 
+    [Theory]
+    [InlineData("set k 2")]
+    [InlineData("setrange k 1000 x")]
+    public void New_data_waits_for_the_evictions_of_a_follower_and_a_delete_does_not(string write)
+    {
+        World.Stores[Followers[0]].IsFilling = true;
+        World.RunAll(Leader, "set other 1").ShouldBe(["OK"]);
+        TimeSpan began = World.Now;
+
+        ulong slowed = World.Start(Leader, OrderWorld.CommandOf(write));
+        World.RunAll(Leader, "del other").ShouldBe(["1"]);
+        World.Advance(TimeSpan.FromMilliseconds(100));
+        World.RunAll(Leader, "exists k").ShouldBe(["0"]);
+        World.Stores[Followers[0]].IsFilling = false;
+
+        World.Wait<GatewayOperationResponse>(slowed).Result.Error.ShouldBeNull();
+        (World.Now - began).ShouldBeLessThan(TimeSpan.FromMilliseconds(200));
+    }
+
     // The leader learns it from the responses to one write.
     private void Fill(params NodeId[] nodes)
     {

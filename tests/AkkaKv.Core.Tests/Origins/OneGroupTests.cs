@@ -225,6 +225,22 @@ public sealed class OneGroupTests
         World.RunAll(Follower, "incr k").ShouldBe(["42"]);
     }
 
+    [Theory]
+    [InlineData(3, 1)]
+    [InlineData(5, 2)]
+    public void A_command_sees_a_plain_write_that_is_on_a_minority(int n, int w)
+    {
+        var cluster = new OriginWorld(nodes: n, n: n);
+        (TestWorld world, NodeId[] holders) = (cluster.World, [.. cluster.GroupOf("k").Address.Voters.TakeLast(w)]);
+        world.Loses = (from, to, message) =>
+            holders.Contains(from.Node) && !holders.Contains(to.Node) && message is Core.Replica.ReplicaMergeRequest;
+
+        ulong put = world.StartPut(holders[0], OrderWorld.Key, "41", options: OrderWorld.Unordered with { W = w });
+
+        world.Wait<PutResponse>(put).Result.Error.ShouldBeNull();
+        world.RunAll(holders[0], "incr k").ShouldBe(["42"]);
+    }
+
     [Fact]
     public void A_plain_write_that_no_leader_confirms_is_indeterminate()
     {

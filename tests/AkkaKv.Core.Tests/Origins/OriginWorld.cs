@@ -16,12 +16,12 @@ internal sealed class OriginWorld
     private ulong _lastNumber;
 
     /// <param name="bucket">The settings of the bucket db0; null for the defaults.</param>
-    public OriginWorld(int nodes, BucketDefaults? bucket = null, int loops = 1, TransactionLimits? limits = null)
+    public OriginWorld(int nodes, BucketDefaults? bucket = null, int loops = 1, TransactionLimits? limits = null, int n = 3)
     {
         var gateway = new GatewayOptions { ContextSecret = "test"u8.ToArray(), Places = [], Gateways = loops };
         gateway = bucket is null ? gateway : gateway with { Buckets = new Dictionary<string, BucketDefaults> { ["db0"] = bucket } };
         gateway = gateway with { Transactions = limits ?? gateway.Transactions };
-        World = new TestWorld(nodes, gateway: gateway, votes: true, isFounded: true);
+        World = new TestWorld(nodes, n, gateway: gateway, votes: true, isFounded: true);
         World.Advance(TimeSpan.FromSeconds(1));
         _groups = new GroupMap(World.Ring);
 

@@ -14,7 +14,7 @@ internal sealed partial class MessageGenerator
 {
     private static Func<MessageGenerator, Message>[] KindsOfLogs =>
     [
-        g => new RaftEnvelopes(Sender, g.Some(() => new RaftEnvelope(g.Log(), g.OfLog(g.Term())) { HeldByAll = g.Epoch(), Dead = (uint)g.Random.Next(8), IsFull = g.Flip() })),
+        g => new RaftEnvelopes(Sender, g.Some(() => new RaftEnvelope(g.Log(), g.OfLog(g.Term())) { HeldByAll = g.Epoch(), Dead = (uint)g.Random.Next(8), IsFull = g.Flip(), IsFilling = g.Flip() })),
         g => new LeaderRequests(g.Some(g.ForLeader), g.Reply()),
         g => new LeaderResponses(g.Random.NextUInt64(), g.Some(g.OfLeader)),
         g => new ClientWoken(g.Random.NextUInt64(), g.Log(), g.Term(), g.Random.Next(999)),

@@ -220,7 +220,7 @@ public sealed class GatewayActor : Actor
         if (!Options.Votes || !Ring.IsFounded || !RedisDatabases.TakesCommands(request.Key.Bucket))
             return request.ReplyTo;
         (Address origin, TimeSpan deadline) = (OriginOf(context), context.Now + quorum.Timeout);
-        var coordinator = new PlainWriteCoordinator(Ring.Buckets.Current(key), quorum.W, request.ReplyTo, origin, deadline);
+        var coordinator = new PlainWriteCoordinator(Ring.Buckets.Current(key), quorum, request.ReplyTo, origin, deadline);
         return context.Spawn(ActorRole.Request, coordinator);
     }
 

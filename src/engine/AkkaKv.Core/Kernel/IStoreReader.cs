@@ -25,6 +25,9 @@ public interface IStoreReader : IRecordReader
     /// <summary>Null for a store that keeps no order of use.</summary>
     IEvictionIndex? Eviction => null;
 
+    /// <summary>The writes use space faster than the evictions make it.</summary>
+    bool IsFilling => Eviction?.Lag == EvictionLag.Space;
+
     /// <inheritdoc cref="IEvictionIndex.Slows"/>
     bool Slows(StoreKey key) => Eviction?.Slows(key) is true;
 

@@ -21,7 +21,12 @@ internal sealed class FullMembers(RaftLog log)
     /// <summary>The other reachable members that have reported a full store.</summary>
     public uint Ranks { get; set; }
 
-    /// <summary>Their names, if the quorum of the present request needs some of them; else null.</summary>
+    /// <summary>The evictions of another reachable member lag, so it would be full soon. New data waits for them.</summary>
+    public bool AreFilling { get; set; }
+
+    public bool NeedsPolls => Ranks != 0 || AreFilling;
+
+    /// <summary>The names of the full members, if the quorum of the present request needs some of them; else null.</summary>
     public string[]? Needed { get; set; }
 
     /// <summary>Why a version must not enter the next entry; null when it may.</summary>
@@ -40,10 +45,10 @@ internal sealed class FullMembers(RaftLog log)
     /// <summary>The full members that lack an entry with new data.</summary>
     public uint LaggingOf(Leader leader) => Ranks == 0 ? 0 : Ranks & ~leader.HoldersOf(_grownIndex, isSynced: false);
 
-    /// <summary>Only a response shows that a member has space again, and a refused write causes none.</summary>
+    /// <summary>Only a response shows that a member has space again, and a refused or waiting write causes none.</summary>
     public void Poll(TimeSpan now, Leader leader)
     {
-        if (Ranks == 0 || now < _pollAt)
+        if (!AreFilling && (Ranks == 0 || now < _pollAt))
             return;
         _pollAt = now + PollPeriod;
         leader.BeginRound();

@@ -105,8 +105,8 @@ internal sealed class GroupKeys
     }
 
     /// <summary>True while a write that adds data should give the evictions time.</summary>
-    public static bool IsSlowed(IActorContext context, OpenRequest request, StoreKey key) =>
-        context.Store.Slows(key) && context.Now - request.ArrivedAt < SlowedMax;
+    public bool IsSlowed(IActorContext context, OpenRequest request, StoreKey key) =>
+        (State.Full.AreFilling || context.Store.Slows(key)) && context.Now - request.ArrivedAt < SlowedMax;
 
     /// <summary>Puts the version that a request leaves into the next entry, if it is new or only this owner may have it.</summary>
     public void Publish(IActorContext context, StoreKey key, KeyVersion before, KeyVersion after, long bytes)

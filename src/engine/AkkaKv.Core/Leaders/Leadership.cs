@@ -72,9 +72,6 @@ internal sealed class Leadership
     /// <summary>A response waits for these owners too, beside the quorum of its request. The default is none.</summary>
     public QuorumHalf FurtherHolders { get => _replies.FurtherHolders; set => _replies.FurtherHolders = value; }
 
-    /// <inheritdoc cref="FullMembers.Ranks"/>
-    public uint FullRanks { get => Full.Ranks; set => Full.Ranks = value; }
-
     /// <summary>The full members that get no entries for now, because no quorum and no seal needs them.</summary>
     public uint Spared => Full.LaggingOf(_leader) is > 0 and var lagging && !IsClosing && FurtherHolders.IsEmpty
         && _member.IsMajority(_reachable & ~lagging & _leader.HoldersOf(_member.Log.Commit, isSynced: false)) && !_replies.AwaitsMore
@@ -91,7 +88,7 @@ internal sealed class Leadership
     public bool LacksCopies { get; private set; }
 
     public bool NeedsTicks => _parked.Count > 0 || _keys.Holds.HasTransactions || !_keys.Blocked.IsEmpty || !Prepares.IsEmpty
-        || AwaitsSync || FullRanks != 0 || (IsApplied && !IsLoaded) || _leader.IsBusy;
+        || AwaitsSync || Full.NeedsPolls || (IsApplied && !IsLoaded) || _leader.IsBusy;
 
     // The replicas have all entries of earlier terms.
     private bool IsApplied => _member.Log.Applied.Last.Index >= _leader.FirstIndex;
@@ -121,6 +118,10 @@ internal sealed class Leadership
     }
 
     public void OnNews() => _hasNews = true;
+
+    /// <summary>Takes the ranks of the reachable members that have reported a full store, and lagging evictions.</summary>
+    public void OnSpace(uint full, uint filling) =>
+        (_hasNews, Full.Ranks, Full.AreFilling) = (_hasNews || (Full.AreFilling && filling == 0), full, filling != 0);
 
     /// <summary>Takes a request that names this term, at any time. It answers all, also those after a seal.</summary>
     public void Receive(IActorContext context, LeaderRequest request, Address replyTo)
@@ -275,10 +276,11 @@ internal sealed class Leadership
             return Refuse(open, refusal);
         }
 
-        if (!_large.Admits(request.Task, context.Now))
+        if (!_large.Admits(request.Task, context.Now)
+            || (request.Task is ProgramTask { Key: var first } && _keys.IsSlowed(context, open, first)))
             return false;
         _keys.State.BeginRequest();
-        Full.Needed = FullRanks == 0 || _replies.Suffice(request, _reachable & ~FullRanks) ? null : _group.NamesOf(FullRanks);
+        Full.Needed = Full.Ranks == 0 || _replies.Suffice(request, _reachable & ~Full.Ranks) ? null : _group.NamesOf(Full.Ranks);
         if (request.Task is ProgramTask program && _node.Programs.TryBegin(context, this, open, program))
             _parked.Open(request.Id);
         else if ((request.Task is ProgramTask ? Outcomes.EndOf(ProgramState.Declined, default) : _tasks.Run(context, open)) is { } end)

@@ -52,7 +52,7 @@ internal sealed class Pipelines(GroupKeys keys)
             return Wait(request, hold);
         if (isRead && !keys.State.Has(key) && (_error = command!.RefusalForSizeIn(context.Store, key)) is not null)
             return true;
-        if ((!isRead && command is not { Deletes: true } && GroupKeys.IsSlowed(context, request, key))
+        if ((operation.MayAddData && keys.IsSlowed(context, request, key))
             || keys.Find(context, request, key, overwrites: command is { Overwrites: true }) is not { } version)
             return false;
 

@@ -199,7 +199,7 @@ internal sealed class TransactionRuns(GroupKeys keys, TransactionLimits limits)
             KeyVersion? start = needsStart ? keys.Find(context, request, key, operation!.Overwrites && !key.IsStrong) : null;
             long? version = start is not null && key.IsStrong ? keys.Registers.NextVersionOf(context, request, key, start) : 0;
             hasAll &= (!needsStart || start is not null) && version is not null
-                && !(request is not null && operation is { Overwrites: true } && GroupKeys.IsSlowed(context, request, key));
+                && !(request is not null && holder is null && operation is { MayAddData: true } && keys.IsSlowed(context, request, key));
             needsMajority |= needsStart && GroupKeys.NeedsMajority(key);
             _found.Add((key, start, version ?? 0));
         }

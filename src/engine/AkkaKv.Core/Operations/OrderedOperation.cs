@@ -14,6 +14,9 @@ public abstract record OrderedOperation
 
     /// <summary>Its effect and its result do not depend on the key's value.</summary>
     public virtual bool Overwrites => false;
+
+    /// <summary>False for a read and for a delete, which therefore never wait for evictions.</summary>
+    public abstract bool MayAddData { get; }
 }
 
 /// <summary>What a <see cref="WriteOperation"/> requires of the key. The numbers travel between nodes.</summary>
@@ -35,6 +38,8 @@ public sealed record WriteOperation(ValueContent Content, VersionVector Context,
     public override long Bytes => Content.Payload.Length;
 
     public override bool Overwrites => Requires == WriteRequirement.None && !ContentTypes.IsStructured(Content.ContentType);
+
+    public override bool MayAddData => !Content.IsTombstone;
 }
 
 /// <summary>A command of Redis or memcached with one key.</summary>
@@ -63,6 +68,8 @@ public sealed record CommandOperation : OrderedOperation
     public bool IsRead => Command is { Writes: false };
 
     public override bool Overwrites => Command?.Overwrites(Request) is true;
+
+    public override bool MayAddData => Command is { Writes: true } && !Deletes;
 
     /// <summary>True for a delete without a condition.</summary>
     public bool Deletes => Command is not null && Merging.Deletes(Request);

@@ -21,10 +21,9 @@ internal sealed class PlainWriteMerge(LeaderCalls calls, PlainWriteStored write)
         };
         (OriginView view, Group group) = (calls.View, calls.View.Groups.Of(write.Key));
 
-        // The copies that the leader reads must meet those of the write, also if its request or its bucket has a single owner.
-        int ofBucket = CommandQuorums.OfCommand(view.Options, view.Ring, write.Key.Bucket, RequestOptions.Default).R;
-        int read = Math.Max(ofBucket, write.W == 1 ? view.Ring.ReplicaCount : 0);
-        int copies = Math.Min(read, view.CountReachable(group.Address.Voters));
+        // The copies that the leader reads must meet the W copies of the write, whose N may differ from the ring's.
+        int meeting = Math.Max(write.Quorum.N, group.Voters) - write.Quorum.CopiesIn(view.Ring) + 1;
+        int copies = Math.Min(meeting, view.CountReachable(group.Address.Voters));
         calls.Begin(context, group.Address, new LeaderCall(barrier, OnEnded)
         {
             Holders = new(copies > group.Majority ? copies : 0, NeedsEachDatacenter: false),

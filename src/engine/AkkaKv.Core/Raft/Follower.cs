@@ -42,6 +42,9 @@ internal sealed class Follower(MemberState state)
     /// <summary>Up to this index the log is the leader's. An entry of this term is the leader's, and so are all before it.</summary>
     public long Matched => Log.Last.IsEntry && Log.Last.Term == state.Term ? Log.Last.Index : _checked;
 
+    /// <summary>The log has all entries that the leader has reported as committed.</summary>
+    public bool HasCommitted => Matched >= _leaderCommit;
+
     private RaftLog Log => state.Log;
 
     private (long Written, long Synced) Stored => (Math.Min(Matched, Log.Written), Math.Min(Matched, Log.Synced));

@@ -35,6 +35,10 @@ internal sealed class RaftMember
 
     public bool IsRecovering => _state.IsRecovering;
 
+    /// <summary>The member knows a leader, and would count for the majority of its next entry.</summary>
+    public bool IsCaughtUp =>
+        Leader is not null || (_follower is { Leader: not null, HasCommitted: true } && !_state.Responder.NeedsAdmission);
+
     public ulong Incarnation => _state.Responder.Incarnation;
 
     public bool ReachesMajority => IsMajority(_state.Reachable);

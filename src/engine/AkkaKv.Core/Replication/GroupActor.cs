@@ -9,6 +9,12 @@ using AkkaKv.Core.Topology;
 
 namespace AkkaKv.Core.Replication;
 
+/// <summary>Answered by <see cref="CatchUpResponse"/>.</summary>
+internal sealed record CatchUpRequest(Address ReplyTo) : Message;
+
+/// <param name="IsCatchingUp">Some of the node's voters do not count for the majorities of their logs yet, and soon will.</param>
+internal sealed record CatchUpResponse(bool IsCatchingUp) : Message;
+
 /// <summary>Hosts this node's members of all replicated logs. docs/internals/log.md has the protocol.</summary>
 /// <remarks>
 /// A handler only gives its message to the members. One <em>pass</em> follows all waiting messages, so that these share their entries,
@@ -64,6 +70,7 @@ internal sealed class GroupActor(
             case CompareResponse compared: View.Node?.Snapshots.OnCompared(compared); break;
             case PurgeEntriesRequest purge: OnPurge(purge); break;
             case GatewayDrainRequest drain: OnDrain(context, drain); break;
+            case CatchUpRequest asked: context.Send(asked.ReplyTo, new CatchUpResponse(IsCatchingUp(context))); return;
 
             // A peer may send any message to this address, and a response may outlive the leadership that has asked for it.
             default: return;
@@ -115,6 +122,10 @@ internal sealed class GroupActor(
         bool waits = context.Now < View.DrainingSince + DrainPatience;
         context.Send(drain.ReplyTo, new GatewayDrainResponse(waits ? _members.All.Count(static member => member.MayHandOver) : 0));
     }
+
+    // A full node gets no entries while the others form a majority.
+    private bool IsCatchingUp(IActorContext context) => View.Node is not { Store.State: LoadState.Loaded }
+        || (!context.Store.IsFull && _members.All.Exists(static member => member.IsCatchingUp));
 
     private void RequestPass(IActorContext context)
     {

@@ -32,8 +32,9 @@ internal sealed class HostedMember
     // The ranks that the failure detector trusts.
     private uint _reachable;
 
-    // The ranks whose last messages have reported a full store.
+    // The ranks whose last messages have reported a full store, and lagging evictions.
     private uint _full;
+    private uint _filling;
     private bool _hasGivenUpTail;
 
     // What the node's origins have last heard.
@@ -79,6 +80,10 @@ internal sealed class HostedMember
 
     /// <summary>The member leads, and another voter could take over.</summary>
     public bool MayHandOver => _leading is not null && (_reachable & _options.VoterMask & ~_options.SelfMask) != 0;
+
+    /// <summary>The member is a voter that will catch up without the return of another one.</summary>
+    public bool IsCatchingUp => !IsLearner && !Raft.IsCaughtUp && EndTerm == 0
+        && (Raft.LeaderRank is not null || (_options.VoterMask & ~_plan.Dead & ~_reachable) == 0);
 
     // When a leader counts its applier as stuck; null while that has no work.
     private TimeSpan? StuckAt => _applier.BusySince + (Raft.Leader?.Patience ?? _options.QuorumTimeout);
@@ -128,9 +133,10 @@ internal sealed class HostedMember
         if (IsLearner && (envelope.Dead & ~_plan.Dead) != 0)
             return;
         _full = envelope.IsFull ? _full | (1u << from) : _full & ~(1u << from);
+        _filling = envelope.IsFilling ? _filling | (1u << from) : _filling & ~(1u << from);
         BeginInput(context);
         Raft.Receive(from, message);
-        _leading?.Requests.FullRanks = _full & _reachable;
+        _leading?.Requests.OnSpace(_full & _reachable, _filling & _reachable);
         if (message is LeaderMessage && message.Term == Raft.Term)
             Records.Release(envelope.HeldByAll);
         FollowRole(context);
@@ -250,8 +256,8 @@ internal sealed class HostedMember
     {
         if (_leading is not var (leader, requests, handover))
             return;
-        (requests.IsClosing, requests.FurtherHolders) = (_plan.IsEnding, _plan.FurtherHolders);
-        (requests.Gone, requests.FullRanks) = (_plan.Gone ?? [], _full & _reachable);
+        (requests.IsClosing, requests.FurtherHolders, requests.Gone) = (_plan.IsEnding, _plan.FurtherHolders, _plan.Gone ?? []);
+        requests.OnSpace(_full & _reachable, _filling & _reachable);
         requests.Propose(context);
         if (_plan.IsEnding && leader.TakesProposals && requests is { MaySeal: true, NeedsNewTerm: false })
             leader.Seal();
@@ -289,7 +295,13 @@ internal sealed class HostedMember
     private void Send(IActorContext context, SendMessage send, long heldByAll) => _node.Envelopes.Add(
         context,
         Group.Members[send.To],
-        new(Group.Name, send.Message) { HeldByAll = heldByAll, Dead = _plan.Dead, IsFull = context.Store.IsFull });
+        new(Group.Name, send.Message)
+        {
+            HeldByAll = heldByAll,
+            Dead = _plan.Dead,
+            IsFull = context.Store.IsFull,
+            IsFilling = context.Store.IsFilling,
+        });
 
     // A new owner needs no copy here, because its transfer compares with the leader once the log has begun. So the replies wait for
     // no transfer, although they need the new owners.

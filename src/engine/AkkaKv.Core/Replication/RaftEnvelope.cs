@@ -15,6 +15,9 @@ internal readonly record struct RaftEnvelope(LogName Log, RaftMessage Message)
 
     /// <summary>The sender's store refuses writes that need space.</summary>
     public bool IsFull { get; init; }
+
+    /// <summary>The sender's evictions make space more slowly than the writes use it.</summary>
+    public bool IsFilling { get; init; }
 }
 
 /// <summary>The messages of one pass, from the <see cref="ActorRole.Groups"/> actor of one node to that of another.</summary>

@@ -41,6 +41,7 @@ internal static class RaftMessages
             writer.Number((ulong)envelope.HeldByAll);
             writer.Number(envelope.Dead);
             writer.Flag(envelope.IsFull);
+            writer.Flag(envelope.IsFilling);
         }
     }
 
@@ -55,6 +56,7 @@ internal static class RaftMessages
                 HeldByAll = UnpackIndex(ref reader),
                 Dead = (uint)reader.Number(),
                 IsFull = reader.Flag(),
+                IsFilling = reader.Flag(),
             };
         }
 

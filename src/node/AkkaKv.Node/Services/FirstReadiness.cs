@@ -1,6 +1,8 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Recovery;
+using AkkaKv.Core.Replication;
 
 namespace AkkaKv.Node.Services;
 
@@ -17,6 +19,7 @@ internal sealed class FirstReadiness(GatewayCalls gateway, bool servesCommands, 
 
     private Task<GatewayTrialResponse?>? _trial;
     private KvError? _lastFailure;
+    private bool _servesInTime;
     private bool _hasPassed;
 
     /// <summary>Why the node is not ready although nothing else is wrong with it; null when it is ready.</summary>
@@ -29,15 +32,11 @@ internal sealed class FirstReadiness(GatewayCalls gateway, bool servesCommands, 
             return "The node is starting, and is too busy to say whether it votes.";
         if (!recovery.Votes)
             return WhyNoVote(recovery);
-        _trial ??= gateway.AskAsync<GatewayTrialResponse>(to => new GatewayTrialRequest(servesCommands, to), default).AsTask();
-        await ((Task)_trial).WaitAsync(TrialWait, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (_trial.IsCompleted)
-        {
-            GatewayTrialResponse? ended = await _trial;
-            (_hasPassed, _lastFailure, _trial) = (ended is { Failure: null }, ended?.Failure, null);
-        }
-
-        return _hasPassed ? null : $"The node's trial requests have not ended in time yet. {_lastFailure?.Detail}".TrimEnd();
+        if (!_servesInTime && !await PassesTrialAsync())
+            return $"The node's trial requests have not ended in time yet. {_lastFailure?.Detail}".TrimEnd();
+        _hasPassed = await gateway.AskAsync<CatchUpResponse>(ActorRole.Groups, static to => new CatchUpRequest(to), default)
+            is { IsCatchingUp: false };
+        return _hasPassed ? null : "The node is copying the ordered writes that it has missed. Keep the other owners running.";
     }
 
     /// <summary>For a node that does not vote.</summary>
@@ -50,4 +49,17 @@ internal sealed class FirstReadiness(GatewayCalls gateway, bool servesCommands, 
         (true, var absent) => $"The node does not vote until it has caught up with {absent}. Bring every member back, or remove a lost "
             + "one with 'akkakv cluster leave NODE --dead'.",
     };
+
+    private async Task<bool> PassesTrialAsync()
+    {
+        _trial ??= gateway.AskAsync<GatewayTrialResponse>(to => new GatewayTrialRequest(servesCommands, to), default).AsTask();
+        await ((Task)_trial).WaitAsync(TrialWait, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (_trial.IsCompleted)
+        {
+            GatewayTrialResponse? ended = await _trial;
+            (_servesInTime, _lastFailure, _trial) = (ended is { Failure: null }, ended?.Failure, null);
+        }
+
+        return _servesInTime;
+    }
 }

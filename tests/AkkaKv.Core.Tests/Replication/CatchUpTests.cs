@@ -1,0 +1,46 @@
+using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Raft;
+using AkkaKv.Core.Replication;
+using AkkaKv.Core.Tests.Harness;
+using AkkaKv.Core.Tests.Origins;
+
+namespace AkkaKv.Core.Tests.Replication;
+
+/// <summary>A restarted node is ready only when another owner may stop.</summary>
+public sealed class CatchUpTests
+{
+    private readonly OriginWorld _cluster = new(nodes: 3);
+
+    private TestWorld World => _cluster.World;
+
+    private NodeId Follower => _cluster.OtherThanLeadersOf("k");
+
+    [Fact]
+    public void A_restarted_member_catches_up_until_it_has_the_committed_entries()
+    {
+        World.Loses = (_, to, message) =>
+            to.Node == Follower && message is RaftEnvelopes batch && batch.Envelopes.Any(one => one.Message is AppendRequest);
+        World.RunAll(_cluster.LeaderOf("k"), "set k 1").ShouldBe(["OK"]);
+
+        World.Restart(Follower);
+        World.Advance(TimeSpan.FromSeconds(2));
+        IsCatchingUp(Follower).ShouldBeTrue();
+
+        World.Loses = (_, _, _) => false;
+        World.Advance(TimeSpan.FromSeconds(2));
+        IsCatchingUp(Follower).ShouldBeFalse();
+    }
+
+    [Fact]
+    public void A_member_without_a_majority_does_not_wait_for_a_leader()
+    {
+        World.Restart(Follower);
+        World.Split(Follower);
+        World.Advance(TimeSpan.FromSeconds(2));
+
+        IsCatchingUp(Follower).ShouldBeFalse();
+    }
+
+    private bool IsCatchingUp(NodeId node) => World.TakeReply<CatchUpResponse>(
+        World.Ask(new Address(node, ActorRole.Groups, 0), static caller => new CatchUpRequest(caller))).IsCatchingUp;
+}
