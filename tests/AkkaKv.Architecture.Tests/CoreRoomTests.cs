@@ -45,7 +45,7 @@ public sealed class CoreRoomTests
         ["Purging"] = ["Gateway", "Operations", "Reaping", "Replica", "Registers", "Pages", "Ring"],
         ["Buckets"] = ["Purging", "Gateway", "Coordination", "Replica", "Topology", "Membership", "Ring"],
         ["Expiry"] = ["Gateway", "Coordination", "Reaping", "Replica", "Registers", "Ring"],
-        ["Eviction"] = ["Gateway", "Coordination", "Replica", "Membership", "Ring"],
+        ["Eviction"] = ["Gateway", "Coordination", "Replica", "Operations", "Groups", "Membership", "Ring"],
         ["Coordination"] = ["Operations", "Pages", "Replica", "Ring", "Structures", "Trees", "Versions", "Hints"],
         ["Operations"] = ["Structures", "Versions"],
         ["Gateway"] = ["Replica", "Intents", "Operations", "Registers", "Coordination", "Ring", "Membership", "Versions", "Hints", "AntiEntropy", "Reaping", "Topology"],

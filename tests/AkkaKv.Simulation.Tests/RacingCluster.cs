@@ -5,6 +5,7 @@ using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Groups;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Leaders;
+using AkkaKv.Core.Operations;
 using AkkaKv.Core.Raft;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Topology;
@@ -137,6 +138,20 @@ internal sealed class RacingCluster
         }
     }
 
+    /// <summary>Holds the names of all accounts, as KEYS does before it asks the replicas.</summary>
+    public void HoldRange(SimNode node, Action granted)
+    {
+        var attempt = new TransactionAttempt(ulong.MaxValue, World.Now, new(Timeout: TimeSpan.FromSeconds(3)));
+        TransactionStep[] range = [new(A.Key, RangeOf("account-"))];
+        Ask<TransactionResponse>(node, to => new TransactionRequest(attempt, TransactionAction.Run, range, true, to), done =>
+        {
+            done.Error.ShouldBeNull();
+            granted();
+        }, ActorRole.Origin);
+    }
+
+    public static CommandOperation RangeOf(string prefix) => new(["kv.range"u8.ToArray(), Encoding.ASCII.GetBytes(prefix)], IsResp3: false);
+
     /// <summary>Runs a whole transaction, which must commit.</summary>
     public Booking Commit(SimNode node, params (Account, StepVerb)[] steps) => Succeed(Hold(node, steps)());
 
@@ -187,9 +202,11 @@ internal sealed class RacingCluster
     private void End(Booking booking, KvError? error) =>
         (booking.CommittedAt, booking.IsRefused) = (error is null ? World.Now - 1 : null, error?.Outcome == KvOutcome.NotAttempted);
 
-    private void Ask<T>(Booking booking, Func<Address, Message> request, Action<T> answered, ActorRole role = ActorRole.Gateway)
+    private void Ask<T>(Booking booking, Func<Address, Message> request, Action<T> answered, ActorRole role = ActorRole.Gateway) =>
+        Ask(World.Nodes[booking.Node], request, answered, role);
+
+    private void Ask<T>(SimNode node, Func<Address, Message> request, Action<T> answered, ActorRole role)
     {
-        SimNode node = World.Nodes[booking.Node];
         _open++;
         World.Calls.Ask(node, new Address(node.Id, role, 0), request, 30 * TimeSpan.TicksPerSecond, reply =>
         {

@@ -1,7 +1,6 @@
-using AkkaKv.Api;
-using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Operations;
 using AkkaKv.Simulation.Checkers;
 using AkkaKv.Simulation.Faults;
 using AkkaKv.Simulation.Running;
@@ -34,12 +33,12 @@ internal sealed class DropsOwnCopy : Mutation
 {
     public override Message? Out(IActorContext context, Address to, Message message)
     {
-        if (message is not GatewayDeleteRequest { Hashed: { } key })
+        if (message is not GatewayRunRequest { Hashed: { } key })
             return message;
         context.Send(new Address(context.Self.Node, ActorRole.Store, 0), new StoreRemoveRequest(key, Ticket: 0, context.Self));
         return null;
     }
 
     public override Message? In(IActorContext context, Message message) =>
-        message is StoreWriteResponse ? new PutResponse(new WriteReceipt(Tag: null, Context: null, Siblings: 0, Quorum: null)) : message;
+        message is StoreWriteResponse ? new GatewayRunResponse([OperationResult.Nothing]) : message;
 }

@@ -36,10 +36,13 @@ internal static class LeaderMutants
             () => OfLeaders(static leader => Set(PreparesOf(leader), $"<{nameof(Prepares.IsLoaded)}>k__BackingField", true))),
         Of("a settlement leaves the holds", LogDrills.PrepareAfterSettlement, ActorRole.Groups, SettlesOnlyPrepares),
         Of("seals a log with prepares", LogDrills.ChangeMembersDuringPrepare, ActorRole.Groups, () => OfLeaders(ForgetPreparesAtTheEnd)),
+        Of("a listing passes a prepare", LogDrills.ListDuringCommit, ActorRole.Groups, () => ChangesInput.OfTasks(HoldsAnotherRange)),
+        Of("applies a part without its last entry", LogDrills.KillLeaderBetweenParts, ActorRole.Groups,
+            () => OfEntries(static all => Array.ConvertAll(all, WholeIfPart)), around: LogDrills.WithFirstPartsOnly),
         Of("a follower does not sync a strong key", LogDrills.CutPowerAfterStrongWrite, ActorRole.Groups,
-            () => new ChangesInput(SyncsNoStrongKey), Durability.None),
+            () => OfEntries(static all => Array.ConvertAll(all, UnsyncedIfStrong)), Durability.None),
         Of("a forgetful voter counts at once", LogDrills.CutPowerBesideLaggingVoter, ActorRole.Groups,
-            () => new ChangesInput(HidesPowerCuts), Durability.None),
+            () => OfMessages(HidesPowerCuts), Durability.None),
         new(Prefix + "a read passes the changes of a transaction across groups, in a sweep", TransactionChecker.Serial,
             Mutant.Changing(ActorRole.Groups, IgnoresOtherGroups))
         {
@@ -48,18 +51,27 @@ internal static class LeaderMutants
         },
     ];
 
+    /// <summary>Changes the entries of each request that a follower gets.</summary>
+    public static ChangesInput OfEntries(Func<LogEntry[], LogEntry[]> change) => OfMessages(message =>
+        message is AppendRequest append ? append with { Entries = change(append.Entries) } : message);
+
+    private static ChangesInput OfMessages(Func<RaftMessage, RaftMessage> change) => new((_, message) => message is RaftEnvelopes batch
+        ? batch with { Envelopes = Array.ConvertAll(batch.Envelopes, one => one with { Message = change(one.Message) }) }
+        : message);
+
     private static SimulationOptions Quiet(SimulationOptions run) => run with
     {
         Founded = true, Roomy = true, NoRestore = true, Operations = 20, Faults = [], Ids = Occurrence.Never,
     };
 
     private static Mutant Of(
-        string name, Action<RacingCluster> drill, ActorRole role, Func<Mutation> make, Durability durability = Durability.Always) =>
+        string name, Action<RacingCluster> drill, ActorRole role, Func<Mutation> make, Durability durability = Durability.Always,
+        Func<WorldSeams, WorldSeams>? around = null) =>
         new(Prefix + name, TransactionChecker.Serial, Mutant.Changing(role, make))
         {
             Drill = seams =>
             {
-                var cluster = new RacingCluster(seams, durability: durability);
+                var cluster = new RacingCluster(around?.Invoke(seams) ?? seams, durability: durability);
                 drill(cluster);
                 return cluster.Violation;
             },
@@ -105,27 +117,21 @@ internal static class LeaderMutants
         return null;
     }
 
-    private static Message SyncsNoStrongKey(IActorContext context, Message message)
-    {
-        return message is RaftEnvelopes batch ? batch with { Envelopes = Array.ConvertAll(batch.Envelopes, Changed) } : message;
+    private static LeaderTask HoldsAnotherRange(LeaderTask task) =>
+        task is HoldTask { Steps: [var only] } hold && HeldRanges.IsRange(only.Operation)
+            ? hold with { Steps = [only with { Operation = RacingCluster.RangeOf("other") }] }
+            : task;
 
-        static RaftEnvelope Changed(RaftEnvelope one) =>
-            one.Message is AppendRequest append ? one with { Message = append with { Entries = [.. append.Entries.Select(Unsynced)] } } : one;
+    private static LogEntry WholeIfPart(LogEntry entry) =>
+        entry.Kind == EntryKind.Part ? new LogEntry(entry.Id, EntryKind.Data, entry.Body, entry.Outcomes) : entry;
 
-        static LogEntry Unsynced(LogEntry entry) =>
-            entry.Kind == EntryKind.Data && EntryBody.Of(entry)!.Writes.Any(static write => write.Key.IsStrong)
-                ? new LogEntry(entry.Id, entry.Kind, entry.Body, entry.Outcomes) { NeedsSync = false }
-                : entry;
-    }
+    private static LogEntry UnsyncedIfStrong(LogEntry entry) =>
+        entry.Kind == EntryKind.Data && EntryBody.Of(entry)!.Writes.Any(static write => write.Key.IsStrong)
+            ? new LogEntry(entry.Id, entry.Kind, entry.Body, entry.Outcomes) { NeedsSync = false }
+            : entry;
 
-    private static Message HidesPowerCuts(IActorContext context, Message message)
-    {
-        return message is RaftEnvelopes batch ? batch with { Envelopes = Array.ConvertAll(batch.Envelopes, Changed) } : message;
-
-        static RaftEnvelope Changed(RaftEnvelope one) => one.Message is VoteResponse vote
-            ? one with { Message = vote with { Responder = vote.Responder with { IsForgetful = false } } }
-            : one;
-    }
+    private static RaftMessage HidesPowerCuts(RaftMessage message) =>
+        message is VoteResponse vote ? vote with { Responder = vote.Responder with { IsForgetful = false } } : message;
 
     private static void ReleasePreparedKeys(Leadership leader)
     {

@@ -3,6 +3,7 @@ using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Leaders;
 using AkkaKv.Core.Raft;
 using AkkaKv.Core.Replica;
+using AkkaKv.Simulation.Checkers;
 using AkkaKv.Simulation.Workload;
 using AkkaKv.Simulation.World;
 using static AkkaKv.Simulation.Workload.StepVerb;
@@ -128,6 +129,46 @@ internal static class LogDrills
         cluster.Settle();
         ReadBoth(cluster);
     }
+
+    /// <summary>A listing begins when one group has applied a transaction, and the other has only prepared it.</summary>
+    public static void ListDuringCommit(RacingCluster cluster)
+    {
+        (SimNode early, SimNode late) = (cluster.LeaderOf(cluster.A), cluster.LeaderOf(cluster.B));
+        cluster.Network.Loses = (_, to, part) => to.Node == late.Id && part is DecideTask or InquireTask;
+        cluster.Commit(cluster.Origin, (cluster.A, Append), (cluster.B, Append));
+        cluster.Pass(seconds: 0.1);
+        cluster.HoldRange(cluster.Origin, granted: () =>
+        {
+            if (early.Life!.Store.Look(cluster.A.Stored).Object.IsEmpty != late.Life!.Store.Look(cluster.B.Stored).Object.IsEmpty)
+                cluster.World.Fail(TransactionChecker.Serial, "a listing would find one of a transaction's two keys");
+        });
+        cluster.Pass(seconds: 0.05);
+        cluster.Network.Loses = null;
+        cluster.Wait();
+    }
+
+    /// <summary>The leader dies when its followers have only the first part of a transaction. See <see cref="WithFirstPartsOnly"/>.</summary>
+    public static void KillLeaderBetweenParts(RacingCluster cluster)
+    {
+        (SimNode leader, SimNode follower) = (cluster.LeaderOf(cluster.A), cluster.FollowersOf(cluster.A)[0]);
+        Account near = RacingCluster.Accounts(index: 2).First(other => cluster.GroupOf(other).Name == cluster.GroupOf(cluster.A).Name);
+        cluster.Hold(leader, [(cluster.A, Append), (near, Append)])();
+        cluster.Pass(seconds: 0.05);
+        cluster.Kill(leader);
+        cluster.Pass(seconds: 2);
+        cluster.Commit(follower, (cluster.A, Read), (near, Read));
+    }
+
+    /// <summary>Each key of a transaction is a part, and a request loses its entries after the first part, as if it had been divided.</summary>
+    public static WorldSeams WithFirstPartsOnly(WorldSeams seams) => seams with
+    {
+        ActorPlans = options => [.. seams.ActorPlans(options with { Gateway = options.Gateway with { PartWritesMax = 1 } })
+            .Select(plan => plan.Role != ActorRole.Groups ? plan : plan with
+            {
+                Make = () => new MutantActor(plan.Make(), LeaderMutants.OfEntries(static all =>
+                    Array.FindIndex(all, static entry => entry.Kind == EntryKind.Part) is >= 0 and var first ? all[..(first + 1)] : all)),
+            })],
+    };
 
     /// <summary>All nodes lose their power just after a write of a strong key, and its leader returns last.</summary>
     public static void CutPowerAfterStrongWrite(RacingCluster cluster)

@@ -66,7 +66,7 @@ internal sealed class MutantActor(Actor inner, Mutation mutation, Func<Actor, Mu
         public void CancelTimer(TimerId timer) => host.CancelTimer(timer);
 
         public Address Spawn(ActorRole role, Actor actor) =>
-            host.Spawn(role, ofSpawned?.Invoke(actor) is { } changed ? new MutantActor(actor, changed) : actor);
+            host.Spawn(role, ofSpawned?.Invoke(actor) is { } changed ? new MutantActor(actor, changed, ofSpawned) : actor);
 
         public void Stop() => host.Stop();
 

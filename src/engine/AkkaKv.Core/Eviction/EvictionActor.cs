@@ -1,5 +1,6 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Groups;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
 using AkkaKv.Core.Ring;
@@ -50,6 +51,9 @@ internal sealed class EvictionActor(EvictionScope scope, GatewayOptions gateway)
     private (RankedPartitions AsPrimary, RankedPartitions[] OfCaches)? _ranks;
     private RingSnapshot? _ring;
     private ReachabilitySnapshot? _reachability;
+
+    // Those of the ring; null until a key is evicted in it.
+    private GroupMap? _groups;
     private TimerId? _timer;
     private bool _awaitsPages;
 
@@ -89,7 +93,7 @@ internal sealed class EvictionActor(EvictionScope scope, GatewayOptions gateway)
                where entry.Settings?.EvictAboveBytes is not null
                select (ring.Buckets.StoredNameOf(entry.Name), entry.Settings!.EvictAboveBytes!.Value),
         ];
-        (bool isChanged, _ring, _caches) = (_ring is null || !caches.SequenceEqual(_caches), ring, caches);
+        (bool isChanged, _ring, _groups, _caches) = (_ring is null || !caches.SequenceEqual(_caches), ring, null, caches);
         KeyUses.Of(context).Buckets = HasWork ? ring.Buckets : null;
         Rank(context);
         if (!isChanged)
@@ -230,7 +234,7 @@ internal sealed class EvictionActor(EvictionScope scope, GatewayOptions gateway)
 
         // A delete names no generation, so that of a retired key would remove its successor. The purge takes retired keys.
         keys.RemoveAll(_ring!.Buckets.IsRetired);
-        context.Spawn(ActorRole.Request, new EvictionCoordinator(keys, _ring, ended, context.Self));
+        context.Spawn(ActorRole.Request, new EvictionCoordinator(keys, _groups ??= new GroupMap(_ring), ended, context.Self));
     }
 
     private sealed record ReviewDue : Message;

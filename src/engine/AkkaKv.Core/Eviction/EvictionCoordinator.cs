@@ -1,9 +1,8 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Coordination;
-using AkkaKv.Core.Gateway;
+using AkkaKv.Core.Groups;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Replica;
-using AkkaKv.Core.Ring;
 
 namespace AkkaKv.Core.Eviction;
 
@@ -16,29 +15,22 @@ internal sealed record EvictionEnded(int Rank, TrackedSize Size) : Message
 
 /// <summary>Deletes some keys as a client would, and puts those that remain back into the order of use.</summary>
 /// <param name="evictor">Its number is the event loop.</param>
-internal sealed class EvictionCoordinator(List<StoreKey> keys, RingSnapshot ring, EvictionEnded ended, Address evictor) : Actor
+internal sealed class EvictionCoordinator(List<StoreKey> keys, GroupMap groups, EvictionEnded ended, Address evictor) : Actor
 {
-    private static readonly RequestOptions AsCommand = new() { WithoutContext = true };
-
     // The other owners may commit a delete before this node has stored it. Its key must not count again meanwhile.
     private static readonly TimeSpan OwnCopyPatience = TimeSpan.FromSeconds(1);
 
     private int _open = keys.Count;
-    private int _deleted;
+    private int _gone;
 
     public override void Start(IActorContext context)
     {
         Address gateway = evictor with { Role = ActorRole.Gateway };
-        foreach (StoreKey key in keys)
-        {
-            // The leader orders the writes of these buckets, so its delete follows all of them without a read.
-            var name = new EntryKey(key.Bucket, key.Name);
-            if (RedisDatabases.TakesCommands(name.Bucket))
-                context.Send(gateway, new GatewayDeleteRequest(name, Context: null, AsCommand, context.Self, key));
-            else
-                context.Spawn(ActorRole.Request, new SiblingEvictionCoordinator(name, gateway, context.Self));
-        }
-
+        ILookup<bool, StoreKey> byOrder = keys.ToLookup(static key => RedisDatabases.TakesCommands(key.Bucket));
+        foreach (StoreKey key in byOrder[false])
+            context.Spawn(ActorRole.Request, new SiblingEvictionCoordinator(new EntryKey(key.Bucket, key.Name), gateway, context.Self));
+        foreach (var run in byOrder[true].GroupBy(key => (key.Bucket, groups.Of(key).Name)))
+            context.Spawn(ActorRole.Request, new OrderedEvictionCoordinator([.. run], gateway, context.Self));
         if (_open == 0)
             End(context);
     }
@@ -47,17 +39,19 @@ internal sealed class EvictionCoordinator(List<StoreKey> keys, RingSnapshot ring
     {
         switch (message)
         {
-            case PutResponse done: OnAnswered(context, done.Result.IsSuccess); break;
-            case SiblingsKept: OnAnswered(context, isDeleted: false); break;
+            case KeysGone gone: OnAnswered(context, gone.Keys, gone); break;
+            case PutResponse { Result.IsSuccess: true }: OnAnswered(context, 1, new KeysGone(1, Deleted: 1)); break;
+            case PutResponse or SiblingsKept: OnAnswered(context, 1, new KeysGone(0, Deleted: 0)); break;
             case PutBackDue: PutBack(context); break;
             default: break; // Reply to a different request; ignore.
         }
     }
 
-    private void OnAnswered(IActorContext context, bool isDeleted)
+    private void OnAnswered(IActorContext context, int answered, KeysGone gone)
     {
-        _deleted += isDeleted ? 1 : 0;
-        if (--_open == 0)
+        context.Count(Counter.KeysEvicted, gone.Deleted);
+        (_open, _gone) = (_open - answered, _gone + gone.Keys);
+        if (_open == 0)
             End(context);
     }
 
@@ -65,10 +59,9 @@ internal sealed class EvictionCoordinator(List<StoreKey> keys, RingSnapshot ring
     {
         // A delete that has failed may still take effect, so the caches of clients drop its key too.
         foreach (StoreKey key in keys)
-            context.Send(evictor with { Role = ActorRole.Replica, Number = (ulong)ring.PartitionOf(key) }, new KeyEvicted(key));
-        context.Count(Counter.KeysEvicted, _deleted);
-        context.Send(evictor, ended with { HasFailed = _deleted == 0 && keys.Count > 0 });
-        if (_deleted == keys.Count)
+            context.Send(new Address(evictor.Node, ActorRole.Replica, (ulong)groups.Ring.PartitionOf(key)), new KeyEvicted(key));
+        context.Send(evictor, ended with { HasFailed = _gone == 0 && keys.Count > 0 });
+        if (_gone == keys.Count)
             context.StartTimer(OwnCopyPatience, new PutBackDue());
         else
             PutBack(context);

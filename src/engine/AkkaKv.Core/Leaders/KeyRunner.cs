@@ -91,13 +91,17 @@ internal sealed class KeyRunner(Leaderships node, IBallots ballots) : IWriteRule
         return run.LastReply;
     }
 
-    /// <summary>Runs a put, an update, a delete or a cleanup.</summary>
+    /// <summary>Runs a put, an update, a delete, a cleanup or an eviction.</summary>
     public KvResult<OperationResult> Write(
         IActorContext context, StoreKey key, OrderedOperation operation, ref KeyVersion version, long nowMillis)
     {
         _writer.Begin(this, ballots, version.Set, nowMillis);
-        KvResult<OperationResult> result =
-            operation is WriteOperation write ? _writer.Write(context, key, write) : _writer.Clean(context, key);
+        KvResult<OperationResult> result = operation switch
+        {
+            WriteOperation write => _writer.Write(context, key, write),
+            CommandOperation { IsEviction: true } => IsDead(context, key, version) ? OperationResult.Nothing : _writer.Delete(context, key),
+            _ => _writer.Clean(context, key),
+        };
         version = VersionAfter(context, key, version);
         return result;
     }
@@ -109,6 +113,11 @@ internal sealed class KeyRunner(Leaderships node, IBallots ballots) : IWriteRule
         PageStore.Prepare(set);
         return set;
     }
+
+    // Several owners may choose the same key for an eviction.
+    private static bool IsDead(IActorContext context, StoreKey key, KeyVersion version) => version.IsUnread
+        ? context.Store.DeadOf(key) is not null
+        : version.Set is { HasPaths: false, Plain: [] or [{ Content.IsTombstone: true }] };
 
     // Only a key in the overlay is hot. The write of any other may meet cold pages, for which its request can wait.
     private DeferredWrite? TryDefer(IActorContext context, StoreKey key, CommandRun run, KeyVersion version, long nowMillis)

@@ -93,6 +93,9 @@ internal sealed class KeyWriter
         ? Write(context, key, write.Content, write.Requires == WriteRequirement.Read ? write.Context : Set.Seen)
         : OrderErrors.Changed();
 
+    public KvResult<OperationResult> Delete(IActorContext context, StoreKey key) =>
+        Write(context, key, new ValueContent(default, null, NowMillis, IsTombstone: true), Set.Seen);
+
     /// <inheritdoc cref="CommandOperation.IsCleanup"/>
     public OperationResult Clean(IActorContext context, StoreKey key)
     {

@@ -14,6 +14,9 @@ internal sealed class Pipelines(GroupKeys keys)
     // Further steps would keep the event loop too long, or make the response too large.
     private const long BytesMax = 1 << 20;
 
+    // The later steps whose records are loaded together with that of a waiting step.
+    private const int ReadAheadSteps = 64;
+
     private readonly List<OperationResult> _results = [];
 
     // Of the step at which the present pipeline has stopped; null for none.
@@ -33,8 +36,10 @@ internal sealed class Pipelines(GroupKeys keys)
         // Blocked clients come before the next command, as in Redis.
         while (_results.Count < task.Steps.Length && _error is null && _bytes < BytesMax && (_results.Count == 0 || !keys.Blocked.AreDue))
         {
-            if (!TryRunNext(context, request, task, now))
-                break;
+            if (TryRunNext(context, request, task, now))
+                continue;
+            ReadAhead(context, task.Steps.AsSpan(_results.Count));
+            break;
         }
 
         return _results.Count == 0 && _error is null && task.Steps.Length > 0
@@ -77,6 +82,18 @@ internal sealed class Pipelines(GroupKeys keys)
         return true;
     }
 
+    // Otherwise a pipeline on cold keys would take one round trip and one read of the disk for each step.
+    private void ReadAhead(IActorContext context, ReadOnlySpan<LogStep> left)
+    {
+        if (!keys.Stored.IsLoading(keys.Current(left[0].Key)))
+            return;
+        foreach ((StoreKey named, OrderedOperation? operation) in left[1..Math.Min(left.Length, ReadAheadSteps)])
+        {
+            if (keys.Current(named) is var key && context.Store.ObjectBytesOf(key) <= CommandOperation.ReadBytesMax)
+                keys.Stored.Find(context, key, operation!.Overwrites);
+        }
+    }
+
     private static bool Wait(OpenRequest request, KeyCopy hold)
     {
         request.Blocker = hold.Owner;
@@ -102,7 +119,7 @@ internal sealed class Pipelines(GroupKeys keys)
         KvResult<OperationResult>? single = operation switch
         {
             CommandOperation { IsRead: true } read => Read(context, task, key, before, read, now),
-            CommandOperation { IsCleanup: false } => default(KvResult<OperationResult>?),
+            CommandOperation { IsMaintenance: false } => default(KvResult<OperationResult>?),
             _ => keys.Runner.Write(context, key, operation, ref after, now),
         };
         if (single?.ValueOrDefault is { } result)
@@ -148,7 +165,7 @@ internal sealed class Pipelines(GroupKeys keys)
             run.Run((CommandOperation)steps[run.Count].Operation!);
         }
         while (run.Count < commandsMax && run.TakesMore && steps[run.Count].Key.Equals(steps[0].Key)
-            && steps[run.Count].Operation is CommandOperation { IsRead: false, IsCleanup: false });
+            && steps[run.Count].Operation is CommandOperation { IsRead: false, IsMaintenance: false });
 
         return keys.Runner.EndRun(context, key, run, ref version, now, task.WithoutContext, _results).Error;
     }

@@ -70,6 +70,8 @@ internal sealed class StoredKeys(PageOptions pages, NodeId self)
     /// <inheritdoc cref="PageStore.OnApplied"/>
     public void OnApplied(StoreKey key, KeyVersion paged) => _pages?.OnApplied(key, paged.Set.StoredEntries);
 
+    public bool IsLoading(StoreKey key) => _loading.Contains(key);
+
     public bool IsDamaged(StoreKey key) => _damaged.Contains(key);
 
     /// <summary>Frees the loaded records, because no request waits.</summary>

@@ -67,7 +67,7 @@ public sealed record CommandOperation : OrderedOperation
     /// <summary>It never changes its key.</summary>
     public bool IsRead => Command is { Writes: false };
 
-    public override bool Overwrites => Command?.Overwrites(Request) is true;
+    public override bool Overwrites => Command?.Overwrites(Request) ?? IsEviction;
 
     public override bool MayAddData => Command is { Writes: true } && !Deletes;
 
@@ -110,6 +110,15 @@ public sealed record CommandOperation : OrderedOperation
     /// <inheritdoc cref="IsCleanup"/>
     internal static CommandOperation CleanupOf(ReadOnlyMemory<byte> name) =>
         new(["kv.cleanup"u8.ToArray(), name.ToArray()], IsResp3: false);
+
+    /// <summary>Deletes what its key stores, also an expired value. It leaves a tombstone as it is.</summary>
+    internal bool IsEviction => Command is null && Request.Name == "kv.evict";
+
+    /// <summary>No client sends it, and it shares its write with no command.</summary>
+    internal bool IsMaintenance => IsCleanup || IsEviction;
+
+    /// <inheritdoc cref="IsEviction"/>
+    internal static CommandOperation EvictionOf(ReadOnlyMemory<byte> name) => new(["kv.evict"u8.ToArray(), name.ToArray()], IsResp3: false);
 
     /// <summary>The cheapest read that waits for the key's earlier writes, and for its intent.</summary>
     internal static CommandOperation BarrierOf(ReadOnlyMemory<byte> name) => new(["exists"u8.ToArray(), name.ToArray()], IsResp3: false);

@@ -131,6 +131,7 @@ internal sealed class LeaderCalls
     {
         LogRoute route = call.Route;
         route.Commit = Math.Max(route.Commit, response.Commit);
+        route.ReachedUpTo = call.SentAt > route.ReachedUpTo ? call.SentAt : route.ReachedUpTo;
         switch (response.Outcome)
         {
             case LeaderOutcome.Done or LeaderOutcome.Refused or LeaderOutcome.Pending when response.Term < call.Term: break;
@@ -206,7 +207,11 @@ internal sealed class LeaderCalls
         // An unreachable leader is more often dead than behind a cut link.
         if (route.Leader is { } leader && !View.Reachability.IsReachable(leader))
             _routes.Locate(context, route, suspects: false);
-        Advance(context, call, isLate: call.IsSent && (now - call.SentAt > silenceMax || call.SentAt < route.WayChangedAt));
+
+        // Repetitions would only add to the load of a leader that is still answering earlier calls.
+        bool isQueued = call.SentAt > route.ReachedUpTo && now - route.HeardAt <= silenceMax;
+        bool isLate = (now - call.SentAt > silenceMax && !isQueued) || call.SentAt < route.WayChangedAt;
+        Advance(context, call, call.IsSent && isLate);
     }
 
     // A program may run for as long as its leader reports it.
