@@ -149,6 +149,17 @@ public sealed class MemorySpaceTests : IDisposable
         Read(RealStore.Key("k"), StoreSpace.Hints).ShouldBe(hint);
     }
 
+    [Fact]
+    public void A_full_cache_takes_a_bounded_number_of_entries_so_that_its_evictions_arrive()
+    {
+        Open();
+        Eviction.Track([Bucket], tracksAll: false);
+        Fill(number => Put($"k{number}", 1000));
+        Memory.IsFull.ShouldBeTrue();
+
+        Fill(number => Put($"entry{number}", 1000) with { Space = StoreSpace.Entries, FreesSpace = true }).ShouldBeInRange(250, 400);
+    }
+
     private static StoreWriteRequest Put(string key, int bytes, string? bucket = null) =>
         new(StoreKey.Of(bucket ?? Bucket, RealStore.Key(key).Name.Span), new byte[bytes], 0, default);
 

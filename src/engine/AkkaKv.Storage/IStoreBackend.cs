@@ -29,6 +29,9 @@ internal interface IStoreBackend
     /// <summary>The memory of the objects, and the part of it that dead keys and free places take.</summary>
     (long Bytes, long IdleBytes) ObjectMemory => default;
 
+    /// <summary>The part of that memory which the entries of replicated logs take.</summary>
+    long EntryMemory => 0;
+
     /// <summary>Whether a write needs more memory than the present object of its key.</summary>
     /// <param name="number">The key's entry in the index.</param>
     bool Enlarges(StoreWriteRequest write, int number) => false;

@@ -25,6 +25,8 @@ internal sealed class MemoryBackend(LoopIndex index, CommitQueue pending, Func<u
         _objects.Bytes + _hints.Bytes + _pages.Bytes + _entries.Bytes,
         _objects.IdleBytes + _hints.IdleBytes + _pages.IdleBytes + _entries.IdleBytes);
 
+    public long EntryMemory => _entries.Bytes - _entries.IdleBytes;
+
     public bool IsReadOnly => false;
 
     public bool HasSpace(bool freesSpace) => true;

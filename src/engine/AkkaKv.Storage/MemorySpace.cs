@@ -60,8 +60,9 @@ internal sealed class MemorySpace(StoreOptions options, StoreContents contents)
             return true;
 
         // Deletes of absent keys must leave a part of the reserve to those that make space.
+        // A log must continue in a cache that has used the reserve, because its next entries have the evictions.
         if (write.FreesSpace)
-            return Bytes < _limit + (Reserve / 2);
+            return (write.Life.IsDead ? Bytes : BindingBytes) < _limit + (Reserve / 2);
 
         // A strong key has no other way than its majority, so its copies get more room.
         return write.IsCopy && BindingBytes < _limit + (_limit / (write.Key.IsStrong ? 8 : 16));
@@ -71,6 +72,9 @@ internal sealed class MemorySpace(StoreOptions options, StoreContents contents)
     public string? DescribeShortage(bool isDiskFull) => isDiskFull && !IsFull ? $"its disk is nearly full, and holds {contents.OnDisk()}"
         : _level == Level.Ample ? null
         : $"its memory ({Share}) holds {contents.InMemory()}";
+
+    /// <summary>The bytes of the logs' entries that count as writes under way. Otherwise each large write would count twice.</summary>
+    public long UnderWayOf(long entryBytes) => Math.Min(entryBytes, Math.Min(Reserve, options.PendingBytesMax));
 
     /// <summary>Takes the changes of one loop's figures.</summary>
     public void Add(long bytes, long idleBytes, long evictableBytes)

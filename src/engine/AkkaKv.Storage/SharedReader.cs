@@ -16,6 +16,8 @@ internal sealed class SharedReader(StoreReader own, StoreReader?[] all, Func<ulo
 
     public bool IsFull => own.IsFull;
 
+    public bool IsFilling => Array.Exists(all, static loop => loop?.Eviction.Lag == EvictionLag.Space);
+
     public bool IsReadOnly => own.IsReadOnly;
 
     public bool MayHaveLostWrites => own.MayHaveLostWrites;

@@ -88,7 +88,7 @@ internal sealed class StorePort(
     {
         (long bytes, long idleBytes) = backend.ObjectMemory;
         long evictableBytes = index.EvictableBytes(valueBytes: bytes - idleBytes);
-        (bytes, idleBytes) = (bytes + index.ChargedBytes, idleBytes + index.IdleBytes);
+        (bytes, idleBytes) = (bytes + index.ChargedBytes - memory.UnderWayOf(backend.EntryMemory), idleBytes + index.IdleBytes);
         memory.Add(bytes - _reported.Bytes, idleBytes - _reported.IdleBytes, evictableBytes - _reported.EvictableBytes);
         _reported = (bytes, idleBytes, evictableBytes);
     }

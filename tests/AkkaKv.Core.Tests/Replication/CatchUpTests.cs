@@ -1,5 +1,4 @@
 using AkkaKv.Core.Kernel;
-using AkkaKv.Core.Raft;
 using AkkaKv.Core.Replication;
 using AkkaKv.Core.Tests.Harness;
 using AkkaKv.Core.Tests.Origins;
@@ -18,12 +17,11 @@ public sealed class CatchUpTests
     [Fact]
     public void A_restarted_member_catches_up_until_it_has_the_committed_entries()
     {
-        World.Loses = (_, to, message) =>
-            to.Node == Follower && message is RaftEnvelopes batch && batch.Envelopes.Any(one => one.Message is AppendRequest);
+        World.Loses = (_, to, message) => to.Node == Follower && OrderWorld.IsAppend(message);
         World.RunAll(_cluster.LeaderOf("k"), "set k 1").ShouldBe(["OK"]);
 
         World.Restart(Follower);
-        World.Advance(TimeSpan.FromSeconds(2));
+        World.Advance(TimeSpan.FromSeconds(5));
         IsCatchingUp(Follower).ShouldBeTrue();
 
         World.Loses = (_, _, _) => false;
@@ -38,6 +36,20 @@ public sealed class CatchUpTests
         World.Split(Follower);
         World.Advance(TimeSpan.FromSeconds(2));
 
+        IsCatchingUp(Follower).ShouldBeFalse();
+    }
+
+    [Fact]
+    public void A_member_that_reaches_only_a_follower_waits_for_a_bounded_time()
+    {
+        NodeId[] ends = [Follower, _cluster.LeaderOf("k")];
+        World.Loses = (from, to, _) => from.Node != to.Node && ends.Contains(from.Node) && ends.Contains(to.Node);
+        World.Restart(Follower);
+        World.Disconnect(ends[0], ends[1]);
+
+        World.Advance(TimeSpan.FromSeconds(1));
+        IsCatchingUp(Follower).ShouldBeTrue();
+        World.Advance(TimeSpan.FromSeconds(3));
         IsCatchingUp(Follower).ShouldBeFalse();
     }
 

@@ -99,7 +99,7 @@ internal sealed class DurableLog
         || (_unsynced.TryPeek(out write) && write.Number <= _writes.Synced)
         || (_marks.TryPeek(out (long Mark, ulong Number) head) && head.Number <= _writes.Written);
 
-    private long Applied => _head.Applied.Last.Index;
+    public long Applied => _head.Applied.Last.Index;
 
     /// <summary>Begins a <see cref="StoreWrite"/>.</summary>
     public void Write(StoreWrite write)

@@ -60,6 +60,9 @@ internal sealed class GroupStore
     /// <summary>It counts for the logs that are loaded or created from now on. Only its epoch may change.</summary>
     public DiskLoss Loss { get; set; }
 
+    /// <summary>While true, no log keeps applied entries for lagging members.</summary>
+    public bool IsShortOfSpace { get; set; }
+
     /// <summary>True until the removals of the last <see cref="Purge"/> are synced.</summary>
     public bool IsPurging => _logs.Exists(static log => log.IsPurging);
 
@@ -109,6 +112,8 @@ internal sealed class GroupStore
         if (_cursor is { } cursor)
             requests.Add(new StoreScanRequest(0, ulong.MaxValue, cursor, Ticket: 0, _self, StoreSpace.Entries));
         _cursor = null;
+        if (IsShortOfSpace)
+            _logs.ForEach(static log => log.Release(log.Applied));
         _logs.RemoveAll(static log => log.CollectGarbage());
         _reads.Flush(requests);
         Writes.Flush(now, requests);

@@ -9,8 +9,8 @@ namespace AkkaKv.Core.Leaders;
 /// <summary>The keys of a group during one term: their newest versions, their holds, and the clients that are blocked on them.</summary>
 internal sealed class GroupKeys
 {
-    // A write waits for lagging evictions for far less than the usual deadline.
-    private static readonly TimeSpan SlowedMax = TimeSpan.FromMilliseconds(500);
+    // A write waits for lagging evictions for half of its time, and never longer than this.
+    private static readonly TimeSpan SlowedMax = TimeSpan.FromSeconds(1);
 
     private readonly Leaderships _node;
     private readonly Group _group;
@@ -105,8 +105,10 @@ internal sealed class GroupKeys
     }
 
     /// <summary>True while a write that adds data should give the evictions time.</summary>
-    public bool IsSlowed(IActorContext context, OpenRequest request, StoreKey key) =>
-        (State.Full.AreFilling || context.Store.Slows(key)) && context.Now - request.ArrivedAt < SlowedMax;
+    /// <param name="request">Null for a task that cannot wait. It then comes again as a request.</param>
+    public bool IsSlowed(IActorContext context, OpenRequest? request, StoreKey key) => (State.Full.AreFilling || context.Store.Slows(key))
+        && (request is null || (context.Now - request.ArrivedAt is var waited && waited < SlowedMax
+            && waited < request.Request.TimeLeft / 2));
 
     /// <summary>Puts the version that a request leaves into the next entry, if it is new or only this owner may have it.</summary>
     public void Publish(IActorContext context, StoreKey key, KeyVersion before, KeyVersion after, long bytes)

@@ -276,8 +276,7 @@ internal sealed class Leadership
             return Refuse(open, refusal);
         }
 
-        if (!_large.Admits(request.Task, context.Now)
-            || (request.Task is ProgramTask { Key: var first } && _keys.IsSlowed(context, open, first)))
+        if (!_large.Admits(request.Task, context.Now))
             return false;
         _keys.State.BeginRequest();
         Full.Needed = Full.Ranks == 0 || _replies.Suffice(request, _reachable & ~Full.Ranks) ? null : _group.NamesOf(Full.Ranks);

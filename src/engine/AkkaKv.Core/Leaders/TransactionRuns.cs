@@ -181,6 +181,8 @@ internal sealed class TransactionRuns(GroupKeys keys, TransactionLimits limits)
             return false;
         }
 
+        // A transaction waits for evictions only before its first change, and never in its prepare.
+        bool maySlow = holder is not { ChangeBytes: > 0 } && task is not CommitTask { Participants.Length: > 0 };
         (bool hasAll, bool needsMajority) = (true, false);
         _found.Clear();
         if (task.Steps.Length > 1)
@@ -199,7 +201,7 @@ internal sealed class TransactionRuns(GroupKeys keys, TransactionLimits limits)
             KeyVersion? start = needsStart ? keys.Find(context, request, key, operation!.Overwrites && !key.IsStrong) : null;
             long? version = start is not null && key.IsStrong ? keys.Registers.NextVersionOf(context, request, key, start) : 0;
             hasAll &= (!needsStart || start is not null) && version is not null
-                && !(request is not null && holder is null && operation is { MayAddData: true } && keys.IsSlowed(context, request, key));
+                && !(maySlow && operation is { MayAddData: true } && keys.IsSlowed(context, request, key));
             needsMajority |= needsStart && GroupKeys.NeedsMajority(key);
             _found.Add((key, start, version ?? 0));
         }

@@ -130,8 +130,7 @@ internal sealed class LeaderCalls
     private void OnResponse(IActorContext context, LeaderCall call, in LeaderResponse response)
     {
         LogRoute route = call.Route;
-        route.Commit = Math.Max(route.Commit, response.Commit);
-        route.ReachedUpTo = call.SentAt > route.ReachedUpTo ? call.SentAt : route.ReachedUpTo;
+        (route.Commit, route.ReachedUpTo) = (Math.Max(route.Commit, response.Commit), Math.Max(route.ReachedUpTo, call.Number));
         switch (response.Outcome)
         {
             case LeaderOutcome.Done or LeaderOutcome.Refused or LeaderOutcome.Pending when response.Term < call.Term: break;
@@ -209,7 +208,7 @@ internal sealed class LeaderCalls
             _routes.Locate(context, route, suspects: false);
 
         // Repetitions would only add to the load of a leader that is still answering earlier calls.
-        bool isQueued = call.SentAt > route.ReachedUpTo && now - route.HeardAt <= silenceMax;
+        bool isQueued = call.Number > route.ReachedUpTo && now - route.HeardAt <= silenceMax;
         bool isLate = (now - call.SentAt > silenceMax && !isQueued) || call.SentAt < route.WayChangedAt;
         Advance(context, call, call.IsSent && isLate);
     }

@@ -34,8 +34,8 @@ internal sealed class LogRoute(LogAddress address, ulong locateNumber)
     /// <summary>When a leader has last taken or answered a call.</summary>
     public TimeSpan HeardAt { get; set; }
 
-    /// <summary>The latest time at which a call was sent that has had a response. Later calls may wait in a queue.</summary>
-    public TimeSpan ReachedUpTo { get; set; }
+    /// <summary>The highest number of a call that has had a response. Later calls may wait in a queue.</summary>
+    public ulong ReachedUpTo { get; set; }
 
     /// <summary>The voters are not asked for the leader before this time.</summary>
     public TimeSpan LocateAt { get; set; }

@@ -25,9 +25,12 @@ internal sealed record CatchUpResponse(bool IsCatchingUp) : Message;
 internal sealed class GroupActor(
     GatewayOptions gateway, ReplicaOptions replica, ClusterConfiguration first, ulong directory, LogTails tails, OwnMembers own) : Actor
 {
+    // A cache with less room than this share of its keys soon evicts for space.
+    private const double CacheRoomMin = 0.125;
+
     // A node that stops waits so long for other voters to take over. They may all be stopping too.
     private static readonly TimeSpan DrainPatience = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan SpaceCheckInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan SpaceCheckInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly Leaderships _leaderships = new(gateway, replica, tails);
     private readonly MemberTable _members = new(own);
@@ -125,7 +128,7 @@ internal sealed class GroupActor(
 
     // A full node gets no entries while the others form a majority.
     private bool IsCatchingUp(IActorContext context) => View.Node is not { Store.State: LoadState.Loaded }
-        || (!context.Store.IsFull && _members.All.Exists(static member => member.IsCatchingUp));
+        || (!context.Store.IsFull && _members.All.Exists(member => member.IsCatchingUp(context.Now)));
 
     private void RequestPass(IActorContext context)
     {
@@ -163,7 +166,8 @@ internal sealed class GroupActor(
         if (context.Now >= _spaceCheckAt && store.State == LoadState.Loaded)
         {
             _spaceCheckAt = context.Now + SpaceCheckInterval;
-            if (context.Store.Shortage is not null)
+            store.IsShortOfSpace = context.Store.Shortage is not null || context.Store.Eviction?.ExcessShare > -CacheRoomMin;
+            if (store.IsShortOfSpace)
                 store.Purge();
         }
 

@@ -17,6 +17,9 @@ internal sealed class HostedMember
     // A learner gives up its tail after this time. The pages of a change may have been on dead voters only.
     private static readonly TimeSpan TailPatience = TimeSpan.FromSeconds(30);
 
+    // A member that reaches a majority expects a leader within this time. A cut link or a missing seal may keep it from getting one.
+    private static readonly TimeSpan LeaderPatience = TimeSpan.FromSeconds(3);
+
     private readonly MemberServices _node;
     private readonly RaftOptions _options;
 
@@ -31,6 +34,9 @@ internal sealed class HostedMember
 
     // The ranks that the failure detector trusts.
     private uint _reachable;
+
+    // Null while these are no majority.
+    private TimeSpan? _majoritySince;
 
     // The ranks whose last messages have reported a full store, and lagging evictions.
     private uint _full;
@@ -81,10 +87,6 @@ internal sealed class HostedMember
     /// <summary>The member leads, and another voter could take over.</summary>
     public bool MayHandOver => _leading is not null && (_reachable & _options.VoterMask & ~_options.SelfMask) != 0;
 
-    /// <summary>The member is a voter that will catch up without the return of another one.</summary>
-    public bool IsCatchingUp => !IsLearner && !Raft.IsCaughtUp && EndTerm == 0
-        && (Raft.LeaderRank is not null || (_options.VoterMask & ~_plan.Dead & ~_reachable) == 0);
-
     // When a leader counts its applier as stuck; null while that has no work.
     private TimeSpan? StuckAt => _applier.BusySince + (Raft.Leader?.Patience ?? _options.QuorumTimeout);
 
@@ -94,11 +96,16 @@ internal sealed class HostedMember
     public bool NeedsPass(TimeSpan now, bool haveLeadersNews) => _hasNews || Records.HasNews || now >= Deadline
         || _applier.Merged > Raft.Log.Applied.Last.Index || (haveLeadersNews && _leading is not null);
 
+    /// <summary>True for a voter that will soon count for the majorities of its log, and does not yet.</summary>
+    public bool IsCatchingUp(TimeSpan now) =>
+        !IsLearner && !Raft.IsCaughtUp && EndTerm == 0 && (Raft.LeaderRank is not null || now < _majoritySince + LeaderPatience);
+
     /// <summary>Follows <see cref="Adopt"/>.</summary>
-    public void OnReachable(IReadOnlySet<NodeId> reachable)
+    public void OnReachable(IReadOnlySet<NodeId> reachable, TimeSpan now)
     {
         _reachable = (Group.RanksOf(reachable) & ~_plan.Dead) | _options.SelfMask;
         Raft.OnReachable(_reachable);
+        _majoritySince = Raft.ReachesMajority ? _majoritySince ?? now : null;
         Wake();
     }
 

@@ -83,7 +83,7 @@ internal sealed class NodeView(MemberTable members, Leaderships leaderships, Clu
         (node.LossFloor, node.IsDraining) = (leaderships.LossFloors.Term, DrainingSince is not null);
         leaderships.Adopt(node.Ring, _reachable);
         foreach (HostedMember member in members.All)
-            member.OnReachable(_reachable);
+            member.OnReachable(_reachable, context.Now);
     }
 
     /// <summary>Ends each pass. During a change, the node enters a phase only when the logs of that phase have begun here.</summary>
