@@ -77,8 +77,8 @@ def run_part(directory: pathlib.Path, ledger: Ledger, options: argparse.Namespac
         signal.signal(signal.SIGTERM, signal.default_int_handler)
         programs = Programs(options.server, options.previous, options.cli, options.actors)
         cluster = Cluster(directory, options.port, programs, settings, Recorder(ledger))
-        if options.previous is None and cluster.state.upgraded != set(FOUNDERS):
-            raise SystemExit("Some nodes are not upgraded yet. Name the server of the previous release with --previous.")
+        if options.previous is None and not cluster.state.is_upgraded:
+            raise SystemExit("The nodes are not upgraded yet. Name the server of the previous release with --previous.")
         part.run(cluster, options, ledger.load("hour seconds"))
 
 

@@ -49,7 +49,7 @@ class ClusterState:
     """It is saved before the step that it describes, so a continuation starts the right processes."""
 
     token: str = ""
-    upgraded: set[str] = dataclasses.field(default_factory=set)
+    is_upgraded: bool = False
     has_finished_upgrade: bool = False
     # A founder that has lost its directory must join from then on.
     joiners: set[str] = dataclasses.field(default_factory=set)
@@ -115,7 +115,7 @@ class Cluster:
             members = [member_flag(process), "--join", ",".join(url_of(node) for node in self.founders if node is not process)]
         else:
             members = [member_flag(node) for node in self.founders]
-        program = self.programs.server if process is self.guest or process.name in self.state.upgraded else self.programs.previous
+        program = self.programs.server if self.state.is_upgraded else self.programs.previous
         self.start_node(process, program, [*members, *ID_SETTINGS, f"--Ids:IncrementIndex={self.nodes.index(process)}"])
 
     def start_node(self, node: Process, program: pathlib.Path, arguments: list[str]) -> None:

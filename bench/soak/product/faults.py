@@ -53,19 +53,19 @@ class Faults:
         ]
 
     def upgrade(self) -> None:
-        """Only the first hour has nodes of the previous release."""
+        """One full stop. Only the first hour has nodes of the previous release."""
         cluster = self.cluster
         if cluster.state.has_finished_upgrade:
             return
         with self._fault("upgrade"):
-            for node in cluster.founders:
-                if node.name not in cluster.state.upgraded:
-                    cluster.await_recovery()
+            if not cluster.state.is_upgraded:
+                cluster.await_recovery()
+                for node in cluster.founders:
                     cluster.terminate(node)
-                    cluster.state.upgraded.add(node.name)
-                    cluster.save()
+                cluster.state.is_upgraded = True
+                cluster.save()
+                for node in cluster.founders:
                     cluster.start(node)
-                    self._await_ready(node)
             cluster.wait_until(lambda: (formats := cluster.status()["formats"])["level"] == formats["newest"], "the new format level")
             cluster.command("cluster", "without-majority", "refuse")
             cluster.state.has_finished_upgrade = True
