@@ -73,6 +73,7 @@ def compare_loads(name: str, ours: Load, base: Load, options: argparse.Namespace
 def main() -> None:
     names = [*COMMANDS, *OPERATIONS]
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--server", default=BUILT_SERVER, help="two published builds warm up sooner than two that are only built")
     parser.add_argument("--base", required=True, help="the server of the other build")
     parser.add_argument("--only", nargs="+", choices=names, default=names)
     parser.add_argument("--nodes", type=int, default=3)
@@ -83,7 +84,7 @@ def main() -> None:
     options = parser.parse_args()
     settings = [f"--Node:Loops={options.loops}"]
     with scratch_directory() as data, contextlib.ExitStack() as running:
-        clusters = [running.enter_context(Cluster(BUILT_SERVER, f"{data}/this", options.nodes, settings)),
+        clusters = [running.enter_context(Cluster(options.server, f"{data}/this", options.nodes, settings)),
                     running.enter_context(Cluster(options.base, f"{data}/base", options.nodes, settings))]
         clients = [running.enter_context(ClientProcess(str(ROOT), ["operations", "1", ",".join(one.http.endpoints), ""]))
                    for one in clusters]

@@ -150,14 +150,17 @@ public sealed class MemorySpaceTests : IDisposable
     }
 
     [Fact]
-    public void A_full_cache_takes_a_bounded_number_of_entries_so_that_its_evictions_arrive()
+    public void A_full_cache_takes_all_writes_of_a_log_and_reports_when_its_reserve_is_low()
     {
         Open();
         Eviction.Track([Bucket], tracksAll: false);
         Fill(number => Put($"k{number}", 1000));
-        Memory.IsFull.ShouldBeTrue();
+        (Memory.IsFull, _port.Reader.IsReserveLow).ShouldBe((true, false));
 
-        Fill(number => Put($"entry{number}", 1000) with { Space = StoreSpace.Entries, FreesSpace = true }).ShouldBeInRange(250, 400);
+        Accepts(Put("entry", Limit / 2) with { Space = StoreSpace.Entries, FreesSpace = true }).ShouldBeTrue();
+        Accepts(Put("applied", Limit / 2) with { FreesSpace = true, Sync = SyncNeed.Later }).ShouldBeTrue();
+        Accepts(Delete("absent") with { Sync = SyncNeed.Later }).ShouldBeTrue();
+        _port.Reader.IsReserveLow.ShouldBeTrue();
     }
 
     private static StoreWriteRequest Put(string key, int bytes, string? bucket = null) =>

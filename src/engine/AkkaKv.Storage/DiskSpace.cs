@@ -44,8 +44,14 @@ internal sealed class DiskSpace(IStoreDisk disk, LogEngine engine, StoreOptions 
     private long _freeWhenTried;
     private long _diskFreeBytes = FreeBytesMax;
     private long _logBytesMax = FreeBytesMax;
+    private long _bytesLeft = FreeBytesMax;
 
     public DiskSpaceStatus Status => _status;
+
+    /// <summary>See <see cref="Core.Kernel.IStoreReader.DiskBytesLeft"/>. Safe to read from any thread.</summary>
+    public long BytesLeft => Volatile.Read(ref _bytesLeft);
+
+    public bool IsReserveLow => BytesLeft < (SegmentsForWrites - SegmentsForRemovals) / 2 * options.SegmentBytes;
 
     /// <summary>The disk space that a running compaction takes until it ends.</summary>
     public Func<long> TemporaryBytes { get; set; } = static () => 0;
@@ -121,6 +127,7 @@ internal sealed class DiskSpace(IStoreDisk disk, LogEngine engine, StoreOptions 
         long forRecords = engine.ReservedBytes + (Math.Max(0, BesideCompaction(free, temporary)) / segment * segment);
         bool isShort = _status.Shortage is not null;
         _acceptsRemovals = forRecords >= SegmentsForRemovals * segment;
+        Volatile.Write(ref _bytesLeft, forRecords - (long)(SegmentsForRemovals * segment));
         queue.BytesLeft = forRecords - (long)((isShort ? SegmentsForRemovals : SegmentsForWrites) * segment);
         if (engine.LacksSpace || forRecords < (isShort ? SegmentsToResume : SegmentsForWrites) * segment)
             Refuse(free);

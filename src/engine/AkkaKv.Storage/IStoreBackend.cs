@@ -26,6 +26,12 @@ internal interface IStoreBackend
     /// <param name="freesSpace">The key needs less space after it.</param>
     bool HasSpace(bool freesSpace);
 
+    /// <summary>As <see cref="IStoreReader.IsReserveLow"/>, for the disk alone.</summary>
+    bool IsReserveLow => false;
+
+    /// <inheritdoc cref="IStoreReader.DiskBytesLeft"/>
+    long DiskBytesLeft => long.MaxValue;
+
     /// <summary>The memory of the objects, and the part of it that dead keys and free places take.</summary>
     (long Bytes, long IdleBytes) ObjectMemory => default;
 

@@ -29,6 +29,10 @@ internal sealed class LogBackend(
 
     public bool HasSpace(bool freesSpace) => space.Accepts(freesSpace);
 
+    public bool IsReserveLow => space.IsReserveLow;
+
+    public long DiskBytesLeft => space.BytesLeft;
+
     /// <summary>As <see cref="IEvictionIndex.ExcessShare"/>, for the disk alone.</summary>
     public double ExcessShare => space.ExcessShareOf(
         liveBytes: log.Indexes.Sum(static loop => loop.AllLiveBytes),

@@ -29,6 +29,9 @@ internal sealed class MemorySpace(StoreOptions options, StoreContents contents)
 
     public bool IsFull => _level == Level.Full;
 
+    /// <inheritdoc cref="IStoreReader.IsReserveLow"/>
+    public bool IsReserveLow => BindingBytes >= _limit + (Reserve / 2);
+
     /// <summary>Dead keys should be reaped soon.</summary>
     public bool IsShort => Bytes >= LowMark;
 
@@ -56,13 +59,14 @@ internal sealed class MemorySpace(StoreOptions options, StoreContents contents)
     /// </remarks>
     public bool Admits(StoreWriteRequest write, bool isNewKey)
     {
-        if (write.Key.IsSystem || (write.FreesSpace && !isNewKey))
+        // A log that stopped at one entry would take no delete either. Its members bound these writes.
+        bool isOfLog = write.Sync == SyncNeed.Later || write.Space is StoreSpace.Entries or StoreSpace.Pages;
+        if (write.Key.IsSystem || (write.FreesSpace && (!isNewKey || isOfLog)))
             return true;
 
         // Deletes of absent keys must leave a part of the reserve to those that make space.
-        // A log must continue in a cache that has used the reserve, because its next entries have the evictions.
         if (write.FreesSpace)
-            return (write.Life.IsDead ? Bytes : BindingBytes) < _limit + (Reserve / 2);
+            return Bytes < _limit + (Reserve / 2);
 
         // A strong key has no other way than its majority, so its copies get more room.
         return write.IsCopy && BindingBytes < _limit + (_limit / (write.Key.IsStrong ? 8 : 16));

@@ -16,6 +16,10 @@ internal sealed class SharedReader(StoreReader own, StoreReader?[] all, Func<ulo
 
     public bool IsFull => own.IsFull;
 
+    public bool IsReserveLow => own.IsReserveLow;
+
+    public long DiskBytesLeft => own.DiskBytesLeft;
+
     public bool IsFilling => Array.Exists(all, static loop => loop?.Eviction.Lag == EvictionLag.Space);
 
     public bool IsReadOnly => own.IsReadOnly;

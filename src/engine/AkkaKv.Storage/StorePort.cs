@@ -41,7 +41,7 @@ internal sealed class StorePort(
     private StoreReader Reads => field ??= new StoreReader(index, backend, RequireOwned, Post)
     {
         HasRoom = HasRoomFor,
-        IsMemoryFull = () => memory.IsFull,
+        Memory = memory,
         DescribeShortage = () => memory.DescribeShortage(isDiskFull: !backend.HasSpace(freesSpace: false)),
     };
 

@@ -31,11 +31,15 @@ internal sealed class StoreReader(
 
     public required Func<string?> DescribeShortage { get; init; }
 
-    public required Func<bool> IsMemoryFull { get; init; }
+    public required MemorySpace Memory { get; init; }
 
     public string? Shortage => DescribeShortage();
 
-    public bool IsFull => IsMemoryFull() || !backend.HasSpace(freesSpace: false);
+    public bool IsFull => Memory.IsFull || !backend.HasSpace(freesSpace: false);
+
+    public bool IsReserveLow => Memory.IsReserveLow || backend.IsReserveLow;
+
+    public long DiskBytesLeft => backend.DiskBytesLeft;
 
     /// <summary>Keeps the compiler from removing the loads of a prefetch.</summary>
     public int Loaded { get; private set; }

@@ -34,6 +34,12 @@ internal sealed class TestStore(TestWorld world, NodeId node, ulong actorId) : I
 
     public bool IsFilling { get; set; }
 
+    public bool IsReserveLow { get; set; }
+
+    public long DiskBytesLeft { get; set; } = long.MaxValue;
+
+    public string? Shortage { get; set; }
+
     /// <summary>Any number but 0 lets puts leave before their sync.</summary>
     public ulong Session { get; set; }
 

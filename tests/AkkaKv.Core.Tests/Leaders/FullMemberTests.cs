@@ -84,6 +84,53 @@ public sealed class FullMemberTests
         (World.Now - began).ShouldBeLessThan(TimeSpan.FromMilliseconds(200));
     }
 
+    [Fact]
+    public void A_write_is_refused_if_the_disk_has_no_space_for_both_its_entry_and_its_key()
+    {
+        string large = new('v', 600_000);
+        World.Stores[Leader].DiskBytesLeft = 2_000_000;
+
+        _cluster.Begin(Leader).Execute($"set a {large}", $"set b {large}").ShouldBe("InsufficientStorage");
+
+        World.RunAll(Leader, $"set a {large}", "exists b").ShouldBe(["OK", "0"]);
+    }
+
+    [Fact]
+    public void A_follower_with_half_of_its_reserve_used_takes_no_entries_that_it_was_spared()
+    {
+        TestStore full = World.Stores[Followers[0]];
+        Fill(Followers[0]);
+        World.RunAll(Leader, "set new 1").ShouldBe(["OK"]);
+        full.IsReserveLow = true;
+
+        _cluster.Kill(Followers[1]);
+        World.Advance(TimeSpan.FromSeconds(1));
+        full.Object(StoreKey.Of("db0", "new"u8)).IsEmpty.ShouldBeTrue();
+
+        full.IsReserveLow = false;
+        World.Advance(TimeSpan.FromSeconds(1));
+        full.Object(StoreKey.Of("db0", "new"u8)).IsEmpty.ShouldBeFalse();
+    }
+
+    [Theory]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    public void An_idle_leader_that_is_short_of_space_keeps_entries_only_for_a_reachable_member(bool isAway, bool keeps)
+    {
+        TestStore store = World.Stores[Leader];
+        World.Loses = (_, to, message) => to.Node == Followers[0] && OrderWorld.IsAppend(message);
+        if (isAway)
+            _cluster.Kill(Followers[0]);
+        for (int at = 0; at < 3; at++)
+            World.RunAll(Leader, $"set k {new string('v', 500_000)}").ShouldBe(["OK"]);
+        World.Advance(TimeSpan.FromSeconds(3));
+
+        store.Shortage = "its memory is nearly full";
+        World.Advance(TimeSpan.FromSeconds(2));
+
+        (store.KeysIn(StoreSpace.Entries).Count() > 3).ShouldBe(keeps);
+    }
+
     // The leader learns it from the responses to one write.
     private void Fill(params NodeId[] nodes)
     {

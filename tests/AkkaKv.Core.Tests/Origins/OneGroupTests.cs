@@ -241,6 +241,35 @@ public sealed class OneGroupTests
         world.RunAll(holders[0], "incr k").ShouldBe(["42"]);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_R_of_3_sees_the_write_that_a_cut_off_owner_has_accepted(bool inTransaction)
+    {
+        World.Split(Follower);
+        World.Put(Follower, OrderWorld.Key, "41", options: OrderWorld.Unordered with { W = 1 }).Error.ShouldBeNull();
+        World.Loses = (from, to, message) => from.Node != to.Node && message is Core.Replica.ReplicaMergeRequest;
+        Array.ForEach([.. World.Nodes.Except([Follower])], other => World.Connect(Follower, other));
+        World.Advance(TimeSpan.FromSeconds(1));
+        World.RunAll(Leader, "get k").ShouldBe([""]);
+
+        string reply = inTransaction
+            ? new TestTransaction(World, Leader, "db0", number: 1) { Options = new(R: 3) }.Execute("incr k")
+            : World.Finish(World.Ask(Leader, to => new GatewayOperationRequest(OrderWorld.Key, OrderWorld.CommandOf("incr k"), new(R: 3), to)));
+
+        reply.ShouldBe("42");
+    }
+
+    [Fact]
+    public void A_strict_read_is_refused_without_its_R()
+    {
+        _cluster.Kill(Follower);
+        RequestOptions all = new(R: 3, Mode: QuorumMode.Strict);
+
+        World.Finish(World.Ask(Leader, to => new GatewayOperationRequest(OrderWorld.Key, OrderWorld.CommandOf("get k"), all, to)))
+            .ShouldBe("NotAttempted");
+    }
+
     [Fact]
     public void A_plain_write_that_no_leader_confirms_is_indeterminate()
     {

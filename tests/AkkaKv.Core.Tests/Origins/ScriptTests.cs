@@ -38,6 +38,19 @@ public sealed class ScriptTests
         hops.ShouldBe(4);
     }
 
+    [Fact]
+    public void Scripts_wait_for_a_contended_key_without_taking_it()
+    {
+        var holder = new TestTransaction(_world, Leader, _programs.Bucket, number: 1);
+        holder.Run("incr hot").ShouldBe("1");
+
+        List<string>[] results = [.. Enumerable.Range(0, 5).Select(_ => _programs.Start(Leader, "incr hot;get cold"))];
+
+        _world.Trace.SelectMany(sent => OriginWorld.TasksOf(sent.Message)).Count(task => task is HoldTask { OnlyWaits: true }).ShouldBe(4);
+        holder.Commit();
+        results.Select(_programs.Finish).ShouldBe(["2,", "3,", "4,", "5,", "6,"], ignoreOrder: true);
+    }
+
     [Theory]
     [InlineData(typeof(LeaderRequests))]
     [InlineData(typeof(LeaderResponses))]

@@ -155,21 +155,38 @@ public sealed class SeveralGroupsTests
     [Fact]
     public void A_transaction_does_not_commit_while_only_some_of_its_leaders_know_that_its_bucket_was_emptied()
     {
-        var edit = new BucketEdit(["db0"], Empties: true, Settings: null);
-        ClusterConfiguration emptied = BucketRules.Change(World.Configuration!, edit, changeId: 1, enteredByAll: 0).Configuration!;
-        Adopt(_cluster.LeaderOf(_a));
+        Empty(_cluster.LeaderOf(_a));
 
         SetBoth().Finish().ShouldBe("PreconditionFailed");
 
-        Array.ForEach(World.Nodes, Adopt);
+        Array.ForEach(World.Nodes, Empty);
         SetBoth().Finish().ShouldBe("");
         Both().ShouldBe("1,1");
+    }
 
-        void Adopt(NodeId node)
-        {
-            World.Post(new Address(node, ActorRole.Groups, 0), new ConfigurationResponse(emptied));
-            World.Adopt(emptied.Ring, node);
-        }
+    [Fact]
+    public void A_blocked_client_keeps_its_place_when_its_bucket_is_emptied()
+    {
+        TestTransaction waiter = _cluster.Begin(World.Nodes[0]).Block($"lpop {_a}");
+        Array.ForEach(World.Nodes, Empty);
+        World.Advance(TimeSpan.FromMilliseconds(50));
+
+        World.RunAll(World.Nodes[1], $"rpush {_a} x").ShouldBe(["1"]);
+
+        (waiter.HasResponse, waiter.Execute($"lpop {_a}")).ShouldBe((true, "x"));
+    }
+
+    [Fact]
+    public void A_pipeline_across_groups_leaves_a_pushed_element_to_the_blocked_client()
+    {
+        TestTransaction waiter = _cluster.Begin(World.Nodes[0]).Block($"lpop {_a}");
+        RunCommand[] commands = [.. new[] { $"rpush {_a} x", $"set {_b} 1", $"lpop {_a}" }.Select(OrderWorld.CommandOf)
+            .Select(command => new RunCommand(StoreKey.Of("db0", command.Parts[1]), command))];
+
+        World.FinishAll(World.Ask(World.Nodes[1], to => new GatewayRunRequest("db0", commands, new() { WithoutContext = true }, to)))
+            .ShouldBe(["1"]);
+
+        (waiter.Ready, waiter.Execute($"lpop {_a}")).ShouldBe((0, "x"));
     }
 
     [Fact]
@@ -210,4 +227,12 @@ public sealed class SeveralGroupsTests
     private TestTransaction SetBoth() => _cluster.Begin(_origin).Start(TransactionAction.Commit, $"set {_a} 1", $"set {_b} 1");
 
     private string Both() => _cluster.Begin(_cluster.LeaderOf(_a)).Commit($"get {_a}", $"get {_b}");
+
+    private void Empty(NodeId node)
+    {
+        var edit = new BucketEdit(["db0"], Empties: true, Settings: null);
+        ClusterConfiguration emptied = BucketRules.Change(World.Configuration!, edit, changeId: 1, enteredByAll: 0).Configuration!;
+        World.Post(new Address(node, ActorRole.Groups, 0), new ConfigurationResponse(emptied));
+        World.Adopt(emptied.Ring, node);
+    }
 }

@@ -1,3 +1,4 @@
+using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Tests.Harness;
 
 namespace AkkaKv.Core.Tests.Origins;
@@ -40,6 +41,30 @@ public sealed class WaiterTurnTests
             movers[turn].Commit("lpop a", $"rpush b {turn}").ShouldBe($"{turn},1");
             (takers[turn].Ready, takers[turn].Execute("lpop b")).ShouldBe((0, $"{turn}"));
         }
+    }
+
+    [Fact]
+    public void A_client_of_two_keys_gets_the_rest_of_the_first_one_and_no_command_comes_between()
+    {
+        TestTransaction first = Begin().Block("lpop high"), second = Begin().Block("lpop high", "lpop low");
+
+        Begin().Commit("rpush high a b", "rpush low c");
+        ulong later = _world.StartAll(_world.Nodes[0], "lpop low");
+
+        (second.HasResponse, _world.Reply<GatewayRunResponse>(later)).ShouldBe((false, null));
+        (first.Ready, first.Execute("lpop high")).ShouldBe((0, "a"));
+        (second.Ready, second.Execute("lpop high")).ShouldBe((0, "b"));
+        _world.FinishAll(later).ShouldBe(["c"]);
+    }
+
+    [Fact]
+    public void Plain_queues_are_served_side_by_side()
+    {
+        TestTransaction[] workers = [Begin().Block("lpop a"), Begin().Block("lpop b")];
+
+        Begin().Commit("rpush a x", "rpush b y");
+
+        workers.ShouldAllBe(worker => worker.HasResponse);
     }
 
     private TestTransaction Begin() => new(_world, _world.Nodes[_attempts % 3], _bucket, ++_attempts);

@@ -54,7 +54,7 @@ internal sealed partial class MessageGenerator
 
     private LeaderRequest ForLeader() => new(Log(), Term(), RequestId(), Task(Holder() with { Coordinator = Reply() with { Role = ActorRole.Origin } }))
     {
-        First = Flip() ? null : new FirstSending(Term(), Epoch()), TimeLeft = new TimeSpan(Epoch()), W = Random.Next(16),
+        First = Flip() ? null : new FirstSending(Term(), Epoch()), TimeLeft = new TimeSpan(Epoch()), R = Random.Next(16), W = Random.Next(16),
         NeedsEachDatacenter = Flip(), IsWitness = Flip(),
     };
 
@@ -63,9 +63,9 @@ internal sealed partial class MessageGenerator
         LogStep[] steps = Some(() => new LogStep(Flip() ? Key() : Register, Flip() ? null : new CommandOperation([Bytes(9), Bytes(30)], Flip())));
         LeaderTask task = Random.Next(14) switch
         {
-            0 => new PipelineTask([.. steps, new(Key(), new WriteOperation(Content(), Vector(), (WriteRequirement)Random.Next(2)))]) { ReadsMajority = Flip() },
+            0 => new PipelineTask([.. steps, new(Key(), new WriteOperation(Content(), Vector(), (WriteRequirement)Random.Next(2)))]),
             1 => new ExecuteTask(steps, Flip()),
-            2 => new HoldTask(id, steps) { Continues = Flip(), IsSpanning = Flip() },
+            2 => new HoldTask(id, steps) { Continues = Flip(), IsSpanning = Flip(), OnlyWaits = Flip() },
             3 => new CommitTask(id, steps)
             {
                 Continues = Flip(), Participants = Some(() => new LogAddress(Log(), [Sender, new(Name())])), Program = Term(), Result = Bytes(30), HasEffects = Flip(),

@@ -78,6 +78,12 @@ internal sealed class DurableLog
     /// <summary>The budget for applied entries, which stay for lagging members. Each head enforces it.</summary>
     public long KeptBytesMax { get; set; }
 
+    /// <summary>The members that are catching up need the entries after this index, or they would copy another snapshot.</summary>
+    public long NeededAfter { get; set; } = long.MaxValue;
+
+    /// <summary>The applied entries that are still stored.</summary>
+    public long KeptBytes => _head.KeptBytes;
+
     /// <summary>The log takes no further effect, and its records are being removed.</summary>
     public bool IsRemoved => _head.IsRemoved;
 
@@ -99,7 +105,7 @@ internal sealed class DurableLog
         || (_unsynced.TryPeek(out write) && write.Number <= _writes.Synced)
         || (_marks.TryPeek(out (long Mark, ulong Number) head) && head.Number <= _writes.Written);
 
-    public long Applied => _head.Applied.Last.Index;
+    private long Applied => _head.Applied.Last.Index;
 
     /// <summary>Begins a <see cref="StoreWrite"/>.</summary>
     public void Write(StoreWrite write)
@@ -187,6 +193,9 @@ internal sealed class DurableLog
 
     /// <summary>All members have the entries up to an index. They are removed with the next mark, so the call costs no write.</summary>
     public void Release(long index) => _released = Math.Max(_released, index);
+
+    /// <summary>Releases the applied entries, because the store is short of space. Unless it is full, the needed ones stay.</summary>
+    public void GiveWay(bool isFull) => Release(isFull ? Applied : Math.Min(Applied, NeededAfter));
 
     /// <summary>Stores the mark if that is due.</summary>
     public void Mark()

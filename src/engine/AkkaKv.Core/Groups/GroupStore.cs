@@ -60,8 +60,17 @@ internal sealed class GroupStore
     /// <summary>It counts for the logs that are loaded or created from now on. Only its epoch may change.</summary>
     public DiskLoss Loss { get; set; }
 
-    /// <summary>While true, no log keeps applied entries for lagging members.</summary>
-    public bool IsShortOfSpace { get; set; }
+    /// <summary>The applied entries of all logs that are still stored.</summary>
+    public long KeptBytes
+    {
+        get
+        {
+            long bytes = 0;
+            foreach (DurableLog log in _logs)
+                bytes += log.KeptBytes;
+            return bytes;
+        }
+    }
 
     /// <summary>True until the removals of the last <see cref="Purge"/> are synced.</summary>
     public bool IsPurging => _logs.Exists(static log => log.IsPurging);
@@ -92,6 +101,18 @@ internal sealed class GroupStore
     /// <summary>Removes the applied entries of all logs.</summary>
     public void Purge() => _logs.ForEach(static log => log.Purge());
 
+    /// <inheritdoc cref="DurableLog.GiveWay"/>
+    /// <param name="marks">They are removed now, and not with the next mark.</param>
+    public void GiveWay(bool isFull, bool marks)
+    {
+        foreach (DurableLog log in _logs)
+        {
+            log.GiveWay(isFull);
+            if (marks)
+                log.Mark();
+        }
+    }
+
     public void Receive(Message message)
     {
         switch (message)
@@ -112,8 +133,6 @@ internal sealed class GroupStore
         if (_cursor is { } cursor)
             requests.Add(new StoreScanRequest(0, ulong.MaxValue, cursor, Ticket: 0, _self, StoreSpace.Entries));
         _cursor = null;
-        if (IsShortOfSpace)
-            _logs.ForEach(static log => log.Release(log.Applied));
         _logs.RemoveAll(static log => log.CollectGarbage());
         _reads.Flush(requests);
         Writes.Flush(now, requests);

@@ -13,6 +13,12 @@ public interface IStoreReader : IRecordReader
     /// <summary>The disk or the memory is at its limit, so the store refuses writes that need space.</summary>
     bool IsFull => false;
 
+    /// <summary>The store is full, and half of its reserve for deletes is used too.</summary>
+    bool IsReserveLow => false;
+
+    /// <summary>The bytes that may still be written before the disk refuses even deletes.</summary>
+    long DiskBytesLeft => long.MaxValue;
+
     /// <summary>A write has failed, so the next opening may find records that the index lacks.</summary>
     bool IsReadOnly => false;
 

@@ -13,6 +13,9 @@ namespace AkkaKv.Core.Leaders;
 /// <remarks>A woken client gets a hold, and takes its element itself. So none is lost to a client that has left.</remarks>
 internal sealed class BlockedClients(GroupKeys keys, LogName log, ulong term)
 {
+    // A woken client whose node hangs delays the other keys for so long.
+    private static readonly TimeSpan TurnMax = TimeSpan.FromMilliseconds(250);
+
     private readonly OrderedDictionary<ulong, Waiter> _byTransaction = [];
 
     // Each list is ordered by Since, and is not empty.
@@ -20,11 +23,22 @@ internal sealed class BlockedClients(GroupKeys keys, LogName log, ulong term)
 
     // The keys that may have an element for their clients, in the order of their changes, and those that could not be read yet.
     private readonly Queue<StoreKey> _due = new();
+    private readonly HashSet<StoreKey> _isDue = [];
     private readonly List<StoreKey> _unread = [];
+
+    // Redis serves one key after the other, which matters if a client waits for several keys or moves its element. The key of this
+    // woken client then stays the first due one, and the others wait.
+    private (LeaderTransaction Client, TimeSpan Until)? _turn;
 
     public bool IsEmpty => _byTransaction.Count == 0;
 
-    public bool AreDue => _due.Count > 0;
+    public bool AreDue => _due.Count > 0 && !IsInTurn;
+
+    private bool IsInTurn => _turn is { Client.Stage: not HoldStage.Ended };
+
+    /// <summary>True while a command must wait, because the key's clients have not had their turn.</summary>
+    /// <param name="holder">The command's transaction; null for none.</param>
+    public bool ComeFirst(StoreKey key, LeaderTransaction? holder) => IsInTurn && holder != _turn!.Value.Client && _isDue.Contains(key);
 
     public bool Has(StoreKey key) => _byKey.Count > 0 && _byKey.ContainsKey(key);
 
@@ -43,7 +57,7 @@ internal sealed class BlockedClients(GroupKeys keys, LogName log, ulong term)
             if (!_byKey.TryGetValue(key, out List<Waiter>? waiters))
                 _byKey.Add(key, waiters = []);
             waiters.Insert(waiters.FindLastIndex(other => other.Since <= since) + 1, waiter);
-            _due.Enqueue(key);
+            OnChanged(key);
         }
     }
 
@@ -61,33 +75,32 @@ internal sealed class BlockedClients(GroupKeys keys, LogName log, ulong term)
     /// <summary>The key has a new version, or its hold has ended.</summary>
     public void OnChanged(StoreKey key)
     {
-        if (Has(key))
+        if (Has(key) && _isDue.Add(key))
             _due.Enqueue(key);
     }
 
     /// <summary>Wakes the first client of each changed key that would get a reply. It follows each request.</summary>
     public void Serve(IActorContext context)
     {
-        while (_due.TryDequeue(out StoreKey? key))
+        while (AreDue)
         {
-            if (!Has(key) || keys.Holds.Find(key) is not null)
-                continue;
-            if (keys.Find(context, request: null, key, overwrites: false) is { } version)
-                Wake(context, key, version);
-            else if (!_unread.Contains(key))
-                _unread.Add(key);
+            if (Serve(context, _due.Peek()) is { } woken)
+                _turn = woken.TakesTurn ? (woken.Client, context.Now + TurnMax) : null;
+            if (!IsInTurn)
+                _isDue.Remove(_due.Dequeue());
         }
     }
 
     /// <summary>Tries the keys again that had to be loaded or applied first.</summary>
     public void OnNews()
     {
-        _unread.ForEach(_due.Enqueue);
+        _unread.ForEach(OnChanged);
         _unread.Clear();
     }
 
     public void OnTick(CoordinatorCheck check)
     {
+        _turn = check.Now < _turn?.Until ? _turn : null;
         for (int at = _byTransaction.Count - 1; at >= 0; at--)
         {
             (ulong number, Waiter waiter) = _byTransaction.GetAt(at);
@@ -96,7 +109,21 @@ internal sealed class BlockedClients(GroupKeys keys, LogName log, ulong term)
         }
     }
 
-    private void Wake(IActorContext context, StoreKey key, KeyVersion version)
+    private (LeaderTransaction Client, bool TakesTurn)? Serve(IActorContext context, StoreKey key)
+    {
+        if (!Has(key) || keys.Holds.Find(key) is not null)
+            return null;
+        if (keys.Find(context, request: null, key, overwrites: false) is { } version)
+            return Wake(context, key, version);
+        if (!_unread.Contains(key))
+            _unread.Add(key);
+        return null;
+    }
+
+    // Queues whose clients each take from one key are served side by side.
+    private bool NeedsTurns() => _due.Any(key => _byKey.GetValueOrDefault(key)?.Exists(static one => one.UsesOtherKeys) is true);
+
+    private (LeaderTransaction Client, bool TakesTurn)? Wake(IActorContext context, StoreKey key, KeyVersion version)
     {
         (long now, CommandOperation? tried) = (keys.Clock.NowMillis(context), null);
         foreach (Waiter waiter in _byKey[key])
@@ -108,14 +135,16 @@ internal sealed class BlockedClients(GroupKeys keys, LogName log, ulong term)
                     || tried?.Parts.SequenceEqual(command.Parts, BytesComparer.Instance) is true
                     || !HasReply(context, key, version, tried = command, now))
                     continue;
-                var woken = new LeaderTransaction(waiter.Task.Transaction, now) { IsWoken = true };
+                (var woken, bool takesTurn) = (new LeaderTransaction(waiter.Task.Transaction, now) { IsWoken = true }, NeedsTurns());
                 Remove(woken.Id.Number);
                 keys.Holds.Keep(woken, context.Now);
                 keys.Holds.Take(woken, key);
                 context.Send(woken.Id.Coordinator, new ClientWoken(woken.Id.Number, log, term, at));
-                return;
+                return (woken, takesTurn);
             }
         }
+
+        return null;
     }
 
     // As in Redis, a value of another type wakes only the consumers of a group, which is gone.
@@ -146,5 +175,9 @@ internal sealed class BlockedClients(GroupKeys keys, LogName log, ulong term)
     }
 
     /// <param name="Keys">Those of the task's steps, in the present generation.</param>
-    private sealed record Waiter(BlockTask Task, StoreKey[] Keys, TimeSpan Since, TimeSpan Until);
+    private sealed record Waiter(BlockTask Task, StoreKey[] Keys, TimeSpan Since, TimeSpan Until)
+    {
+        /// <summary>It waits for several keys, or for the source of a move, which it tries by LINDEX.</summary>
+        public bool UsesOtherKeys { get; } = Task.Steps is not [{ Operation: CommandOperation { Request.Name: not "lindex" } }];
+    }
 }

@@ -12,6 +12,9 @@ namespace AkkaKv.Core.Leaders;
 /// </remarks>
 internal sealed class FullMembers(RaftLog log)
 {
+    // So many bytes fit the reserve of a disk that is not full yet.
+    private const long SmallBytesMax = 1 << 20;
+
     private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(250);
 
     // The last entry that may add data while a member is full. Those of earlier terms all may.
@@ -29,12 +32,16 @@ internal sealed class FullMembers(RaftLog log)
     /// <summary>The names of the full members, if the quorum of the present request needs some of them; else null.</summary>
     public string[]? Needed { get; set; }
 
-    /// <summary>Why a version must not enter the next entry; null when it may.</summary>
-    public KvError? RefusalOf(IActorContext context, StoreKey key, KeyVersion before, KeyVersion after)
+    /// <summary>See <see cref="NewestState.RefusalOf"/>.</summary>
+    /// <param name="openBytes">About the size of the next entry with it.</param>
+    public KvError? RefusalOf(IActorContext context, StoreKey key, KeyVersion before, KeyVersion after, long openBytes)
     {
-        if ((Ranks == 0 && !context.Store.IsFull) || !SpaceRules.NeedsSpace(key, before.Set, after.Set))
+        // A write takes its space twice. One that stopped between its entry and its keys would keep all deletes out.
+        long unapplied = log.TailBytes + openBytes;
+        bool isFull = context.Store.IsFull || (unapplied > SmallBytesMax && 2 * unapplied > context.Store.DiskBytesLeft);
+        if ((Ranks == 0 && !isFull) || !SpaceRules.NeedsSpace(key, before.Set, after.Set))
             return null;
-        if (context.Store.IsFull)
+        if (isFull)
             return ReplicaErrors.InsufficientStorage([context.Self.Node.Name]).WithShortageOf(context);
         if (Needed is not null)
             return ReplicaErrors.InsufficientStorage(Needed);

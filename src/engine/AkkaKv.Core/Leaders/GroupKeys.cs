@@ -54,8 +54,9 @@ internal sealed class GroupKeys
     /// <inheritdoc cref="Gateway.GatewayOptions.PartWritesMax"/>
     public int PartWritesMax => _node.Gateway.PartWritesMax;
 
-    /// <summary>Plain writes are usual in such a bucket, and do not tell the log.</summary>
-    public static bool NeedsMajority(StoreKey key) => !key.IsStrong && !RedisDatabases.TakesCommands(key.BucketBytes);
+    /// <summary>True if the request asks for it, and in the buckets whose plain writes are usual and do not tell the log.</summary>
+    public static bool NeedsMajority(OpenRequest? request, StoreKey key) =>
+        !key.IsStrong && (request?.Request.R > 0 || !RedisDatabases.TakesCommands(key.BucketBytes));
 
     /// <summary>The key in the present generation of its bucket.</summary>
     public StoreKey Current(StoreKey key) => _node.Ring.Buckets.Current(key);
@@ -65,16 +66,15 @@ internal sealed class GroupKeys
     public bool HasPartitionOf(StoreKey key) => _group.Partitions.AsSpan().BinarySearch(_node.Ring.PartitionOf(key)) >= 0;
 
     /// <summary>Begins or checks the reads of majorities that some steps need.</summary>
-    /// <param name="isNeeded">For the key of a step.</param>
     /// <returns>False while the request must wait for them.</returns>
-    public bool HasReadMajorities(IActorContext context, OpenRequest request, LogStep[] steps, Func<StoreKey, bool> isNeeded)
+    public bool HasReadMajorities(IActorContext context, OpenRequest request, LogStep[] steps)
     {
         if (request.OpenReads is { } open)
             return open == 0;
         HashSet<StoreKey>? asked = null;
         foreach (LogStep step in steps)
         {
-            if (_group.Voters > 1 && isNeeded(step.Key) && Current(step.Key) is var key && (asked ??= []).Add(key))
+            if (_group.Voters > 1 && NeedsMajority(request, step.Key) && Current(step.Key) is var key && (asked ??= []).Add(key))
                 ReadMajority(context, request, key);
         }
 
@@ -116,6 +116,7 @@ internal sealed class GroupKeys
         if (after == before && !State.IsUnlogged(key, before))
             return;
         State.Write(key, before, after, after == before ? before.Bytes : bytes);
+        Stored.Forget(key);
         Blocked.OnChanged(key);
         if (key.IsStrong)
             Registers.OnWritten(context, key, before, after);
@@ -139,9 +140,7 @@ internal sealed class GroupKeys
     {
         request.OpenReads = request.OpenReads.GetValueOrDefault() + 1;
         Address[] others = OtherReplicasOf(context, key);
-
-        // A request asks for more holders if the plain writes of its bucket are on fewer owners than a majority.
-        int needed = Math.Max(_group.Majority, Math.Min(request.Request.W, 1 + others.Length));
+        int needed = Math.Max(_group.Majority, Math.Min(request.Request.R, 1 + others.Length));
         context.Spawn(ActorRole.Request, new MajorityRead(key, ReplicaOf(context, key), others, needed, request));
     }
 

@@ -16,6 +16,9 @@ public sealed record LeaderRequest(LogName Log, ulong Term, LogRequestId Id, Lea
     /// <summary>How long it may wait at the leader before it begins.</summary>
     public TimeSpan TimeLeft { get; init; }
 
+    /// <summary>The leader first merges so many copies of each key, and at least a majority; 0 if the bucket alone decides that.</summary>
+    public int R { get; init; }
+
     /// <summary>The owners that must store its changes before the response; 0 for a majority.</summary>
     public int W { get; init; }
 

@@ -35,11 +35,7 @@ public abstract record StepsTask(LogStep[] Steps) : LeaderTask
 /// The reply has results for the first steps, possibly none. The others have had no effect. If the response has an error, it is that of
 /// the next step. A read with a reply above <see cref="CommandOperation.ReadBytesMax"/> has such an error.
 /// </remarks>
-public sealed record PipelineTask(LogStep[] Steps) : StepsTask(Steps)
-{
-    /// <summary>The leader first merges a majority of the copies of each key, as it does in buckets that take no commands.</summary>
-    public bool ReadsMajority { get; init; }
-}
+public sealed record PipelineTask(LogStep[] Steps) : StepsTask(Steps);
 
 /// <summary>Runs a request on one register of a strong bucket. Its reply is the encoded <see cref="StrongResult"/>.</summary>
 /// <remarks>A wait for a lock counts from the arrival, and must be a part of the request's time.</remarks>
@@ -71,6 +67,9 @@ public sealed record HoldTask(TransactionId Transaction, LogStep[] Steps) : Tran
 {
     /// <summary>The transaction has several groups, so reads wait for the keys that it changes.</summary>
     public bool IsSpanning { get; init; }
+
+    /// <summary>It takes nothing and runs nothing, and only waits until its keys are free.</summary>
+    public bool OnlyWaits { get; init; }
 }
 
 /// <summary>Runs the last steps, of which an error aborts. It then commits the changes in this group, and ends the holds.</summary>

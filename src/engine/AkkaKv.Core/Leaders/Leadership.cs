@@ -87,7 +87,9 @@ internal sealed class Leadership
     /// <summary>A request has failed because this node is refilling. Another voter may reach enough complete copies.</summary>
     public bool LacksCopies { get; private set; }
 
-    public bool NeedsTicks => _parked.Count > 0 || _keys.Holds.HasTransactions || !_keys.Blocked.IsEmpty || !Prepares.IsEmpty
+    public bool HasParked => _parked.Count > 0;
+
+    public bool NeedsTicks => HasParked || _keys.Holds.HasTransactions || !_keys.Blocked.IsEmpty || !Prepares.IsEmpty
         || AwaitsSync || Full.NeedsPolls || (IsApplied && !IsLoaded) || _leader.IsBusy;
 
     // The replicas have all entries of earlier terms.
@@ -172,7 +174,7 @@ internal sealed class Leadership
     public void OnTick(IActorContext context)
     {
         (_hasNews, _needsSync) = (true, _needsSync || AwaitsSync);
-        _keys.Stored.OnTick();
+        _keys.Stored.OnTick(context.Now);
         _keys.Bases.OnTick();
         Full.Poll(context.Now, _leader);
         var check = new CoordinatorCheck(context.Now, context.Self.Node, _node.Reachable);
@@ -354,8 +356,9 @@ internal sealed class Leadership
             return;
         try
         {
-            (ReadOnlyMemory<byte> body, ReadOnlyMemory<byte>[] parts) = _keys.State.TakeBodies(context);
-            long index = _leader.Propose(body, _outcomes.TakeOpen(), _needsSync, parts);
+            (EntryBody body, ReadOnlyMemory<byte>[] parts) = _keys.State.TakeBodies(context);
+            long index = _leader.Propose(EntryBody.Encode(body.LastBallot, body.Writes), _outcomes.TakeOpen(), _needsSync, parts);
+            _member.Log.At(index).Decoded = body;
             (_syncedIndex, _needsSync) = (_needsSync ? index : _syncedIndex, false);
             if (parts.Length > 0)
                 _large.OnParts(index);

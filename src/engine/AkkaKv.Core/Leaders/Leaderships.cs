@@ -47,6 +47,9 @@ internal sealed class Leaderships(GatewayOptions gateway, ReplicaOptions replica
     /// <summary>The node's replicas note each lease that they store, so it does not begin again under a new leader.</summary>
     public LeaseClock StoredLeases { get; } = new(LeaseClock.RegistersOfNodeMax);
 
+    /// <summary>Some request waits before it can begin.</summary>
+    public bool HaveParked => _all.Exists(static leadership => leadership.HasParked);
+
     public TailWaits Waits { get; } = new(tails);
 
     public ProgramHandover Programs { get; } = new(gateway.RequestsMax);

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Pages;
 using AkkaKv.Core.Raft;
@@ -44,7 +45,6 @@ internal sealed class NewestState(RaftLog log, ulong term, StoredKeys stored) : 
     /// <summary>About the size of the next entry.</summary>
     public long OpenBytes { get; private set; }
 
-    /// <summary>Decides whether a version may enter the next entry.</summary>
     public FullMembers Full { get; } = new(log);
 
     public bool HasOpenWrites => _changed.Count + _writes.Count + _parts.Count > 0;
@@ -75,9 +75,17 @@ internal sealed class NewestState(RaftLog log, ulong term, StoredKeys stored) : 
         return overlaid.Version;
     }
 
+    /// <summary>Why a version must not enter the next entry; null when it may.</summary>
+    /// <param name="bytes">About what the present request adds to that entry, with this version.</param>
+    public KvError? RefusalOf(IActorContext context, StoreKey key, KeyVersion before, KeyVersion after, long bytes) =>
+        Full.RefusalOf(context, key, before, after, OpenBytes + bytes);
+
     public void BeginRequest() => (SeenIndex, HasWritten, NeedsSync) = (0, false, false);
 
     public bool Has(StoreKey key) => _overlay.Count > 0 && _overlay.ContainsKey(key);
+
+    /// <summary>True while no request can use the key, until it has left the overlay.</summary>
+    public bool IsDraining(StoreKey key) => _overlay.GetValueOrDefault(key) is { IsDraining: true };
 
     /// <summary>True for a version of a key that only this owner may have, so that a later leader could lack it.</summary>
     public bool IsUnlogged(StoreKey key, KeyVersion version) =>
@@ -121,7 +129,7 @@ internal sealed class NewestState(RaftLog log, ulong term, StoredKeys stored) : 
 
     /// <summary>Ends the next entry.</summary>
     /// <exception cref="PageUnavailableException">The writes are lost, so the term must end.</exception>
-    public (ReadOnlyMemory<byte> Body, ReadOnlyMemory<byte>[] Parts) TakeBodies(IActorContext context)
+    public (EntryBody Body, ReadOnlyMemory<byte>[] Parts) TakeBodies(IActorContext context)
     {
         foreach (Overlaid changed in _changed)
         {
@@ -132,7 +140,7 @@ internal sealed class NewestState(RaftLog log, ulong term, StoredKeys stored) : 
                 stored.NoteLogged(changed.Key, changed.Version);
         }
 
-        ReadOnlyMemory<byte> body = EntryBody.Encode(_lastBallot, CollectionsMarshal.AsSpan(_writes));
+        var body = new EntryBody(_lastBallot, [.. _writes]);
         ReadOnlyMemory<byte>[] parts = [.. _parts];
         _changed.Clear();
         _writes.Clear();

@@ -26,7 +26,7 @@ internal sealed class Pipelines(GroupKeys keys)
     /// <returns>Null while the request must wait.</returns>
     public TaskEnd? Run(IActorContext context, OpenRequest request, PipelineTask task)
     {
-        if (!keys.HasReadMajorities(context, request, task.Steps, task.ReadsMajority ? static _ => true : GroupKeys.NeedsMajority))
+        if (!keys.HasReadMajorities(context, request, task.Steps))
             return null;
         (_error, _bytes, long now) = (null, 0, keys.Clock.NowMillis(context));
         _results.Clear();
@@ -55,6 +55,8 @@ internal sealed class Pipelines(GroupKeys keys)
         KeyCopy? hold = keys.Holds.Find(key);
         if (hold is not null && (!isRead || hold.StopsReads))
             return Wait(request, hold);
+        if (keys.Blocked.ComeFirst(key, holder: null))
+            return false;
         if (isRead && !keys.State.Has(key) && (_error = command!.RefusalForSizeIn(context.Store, key)) is not null)
             return true;
         if ((operation.MayAddData && keys.IsSlowed(context, request, key))
@@ -129,7 +131,7 @@ internal sealed class Pipelines(GroupKeys keys)
         // One command may have made the value too large for all.
         if (single is null && _error is not null)
             _error = RunWrites(context, task, key, ref after, now, commandsMax: 1);
-        if (after != before && (_error = keys.State.Full.RefusalOf(context, key, before, after)) is not null)
+        if (after != before && (_error = keys.State.RefusalOf(context, key, before, after, operation.Bytes)) is not null)
         {
             // A delete must not share the refusal of the write after it.
             bool wasShared = _results.Count > first + 1;

@@ -189,7 +189,7 @@ internal sealed class RegisterRuns(Leaderships node, GroupKeys keys)
             return null;
         }
 
-        if (after != before && keys.State.Full.RefusalOf(context, call.Key, before, after) is { } full)
+        if (after != before && keys.State.RefusalOf(context, call.Key, before, after, after.Bytes) is { } full)
             return TaskEnd.Refusal(full);
         keys.Publish(context, call.Key, before, after, after.Bytes);
         result = RegisterSnapshots.Begin(context, keys.ReplicaOf(context, call.Key), call.Key, result);

@@ -81,7 +81,20 @@ internal sealed class StoredKeys(PageOptions pages, NodeId self)
             _loaded.Clear();
     }
 
-    public void OnTick() => _damaged.Clear();
+    /// <summary>The key has a newer version.</summary>
+    public void Forget(StoreKey key)
+    {
+        if (_loaded.Count > 0)
+            _loaded.Remove(key);
+    }
+
+    /// <summary>Some request may always wait, so records also leave when they are too old to be used.</summary>
+    public void OnTick(TimeSpan now)
+    {
+        _damaged.Clear();
+        foreach (StoreKey key in _loaded.Where(one => now - one.Value.ReadAt > VersionAgeMax).Select(static one => one.Key).ToArray())
+            _loaded.Remove(key);
+    }
 
     public bool IsLogged(StoreKey key, KeyVersion version) => _logged.TryGetValue(key.Hash, out ulong hash) && hash == version.Hash;
 

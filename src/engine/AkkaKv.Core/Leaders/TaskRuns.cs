@@ -50,6 +50,7 @@ internal sealed class TaskRuns
         RegisterTask register => _keys.Registers.Run(context, open, register),
         IntentTask intent => _intents.Run(context, open, intent.Step),
         ExecuteTask execute => _transactions.Execute(context, open, execute),
+        HoldTask { OnlyWaits: true } wait => _transactions.AreFree(open, wait) ? _transactions.ReplyOf(finished: null) : null,
         HoldTask hold => Hold(context, open, hold),
         CommitTask commit => Commit(context, open, commit),
         InquireTask inquiry => Inquire(inquiry.Transaction),
@@ -59,6 +60,8 @@ internal sealed class TaskRuns
     /// <inheritdoc cref="Leaderships.TryHold"/>
     public KvResult<OperationResult[]>? TryHold(IActorContext context, HoldTask task)
     {
+        if (task.OnlyWaits)
+            return _transactions.AreFree(request: null, task) ? _transactions.Results.ToArray() : default(KvResult<OperationResult[]>?);
         if (!HasKeysOf(task.Steps) || _transactions.Continue(context, request: null, task) is not { } held)
             return null;
         return held.Error ?? (KvResult<OperationResult[]>)_transactions.Results.ToArray();

@@ -89,6 +89,23 @@ internal sealed class TransactionRuns(GroupKeys keys, TransactionLimits limits)
         return (KvResult<LeaderTransaction>)error;
     }
 
+    /// <inheritdoc cref="HoldTask.OnlyWaits"/>
+    public bool AreFree(OpenRequest? request, HoldTask task)
+    {
+        _results.Clear();
+        foreach ((StoreKey named, _) in task.Steps)
+        {
+            StoreKey key = keys.Current(named);
+            LeaderTransaction? holder = keys.Holds.Find(key)?.Owner;
+            request?.Blocker = holder;
+            if (holder is not null || keys.State.IsDraining(key))
+                return false;
+            _results.Add(OperationResult.Nothing);
+        }
+
+        return true;
+    }
+
     /// <summary>The reply to the last steps.</summary>
     /// <param name="finished">The transaction if it commits or prepares; else null.</param>
     public TaskEnd ReplyOf(LeaderTransaction? finished)
@@ -197,17 +214,18 @@ internal sealed class TransactionRuns(GroupKeys keys, TransactionLimits limits)
                 return false;
             }
 
+            if (copy is null && keys.Blocked.ComeFirst(key, holder))
+                return false;
             bool needsStart = operation is not null && copy is not { NeedsStart: false };
             KeyVersion? start = needsStart ? keys.Find(context, request, key, operation!.Overwrites && !key.IsStrong) : null;
             long? version = start is not null && key.IsStrong ? keys.Registers.NextVersionOf(context, request, key, start) : 0;
             hasAll &= (!needsStart || start is not null) && version is not null
                 && !(maySlow && operation is { MayAddData: true } && keys.IsSlowed(context, request, key));
-            needsMajority |= needsStart && GroupKeys.NeedsMajority(key);
+            needsMajority |= needsStart && GroupKeys.NeedsMajority(request, key);
             _found.Add((key, start, version ?? 0));
         }
 
-        return (!needsMajority || (request is not null && keys.HasReadMajorities(context, request, task.Steps, GroupKeys.NeedsMajority)))
-            && hasAll;
+        return (!needsMajority || (request is not null && keys.HasReadMajorities(context, request, task.Steps))) && hasAll;
     }
 
     private KvError? Run(IActorContext context, LeaderTransaction transaction, StepsTask task, bool abortsAtError)
@@ -305,9 +323,9 @@ internal sealed class TransactionRuns(GroupKeys keys, TransactionLimits limits)
                     return TransactionErrors.Conflict;
                 if (copy.Flush(context, keys.Runner) is { } refusal)
                     return refusal;
-                if (copy.Written is not null && keys.State.Full.RefusalOf(context, copy.Key, copy.Start!, copy.Version!) is { } full)
-                    return full;
                 bytes += copy.EntryBytes;
+                if (copy.Written is not null && keys.State.RefusalOf(context, copy.Key, copy.Start!, copy.Version!, bytes) is { } full)
+                    return full;
             }
 
             return bytes > EntryBytesMax || transaction.Copies.Count > keys.PartWritesMax ? EncodeIfLarge(context, transaction) : null;

@@ -150,12 +150,15 @@ internal sealed class ClientTransaction(ClientTransactions all, TransactionId id
         }
     }
 
-    // A script at the leader of its keys takes each with its first command, within the handler that also commits it.
+    // A script at the leader of its keys takes each with its first command, within the handler that also commits it. It waits for a busy
+    // key without taking it. Otherwise a convoy would form: each commit passes the key to one script, which continues only a turn later.
     private void TakeDeclared(IActorContext context)
     {
         bool needsNone = attempt.CallsDrafts;
         for (int at = 0; needsNone && at < attempt.Keys.Count; at++)
             needsNone = all.LeaderOf(context, attempt.Keys[at])?.Leader == context.Self.Node;
+        if (needsNone && context.Shared.Find<Leaderships>() is { HaveParked: true })
+            (_parts, needsNone) = (new GroupParts(all.Calls, id, attempt) { OnlyWaits = true }, false);
         Run(context, needsNone ? [] : [.. attempt.Keys.Select(static key => new TransactionStep(key, Command: null))], isOrdered: true);
     }
 
@@ -173,6 +176,8 @@ internal sealed class ClientTransaction(ClientTransactions all, TransactionId id
     {
         if (EndsByError(context, error))
             return;
+        if (_parts.OnlyWaits)
+            _parts = new GroupParts(all.Calls, id, attempt);
         GatewayOptions options = all.Calls.View.Options;
         _workspace ??= new Workspace(options.Transactions.WrittenBytesMaxOf(options.Limits.ValueBytesMax))
         {

@@ -35,4 +35,7 @@ internal sealed class GroupPart(Group group)
 
     /// <summary>The largest that a bucket of its steps asks for.</summary>
     public WriteHolders Holders { get; set; }
+
+    /// <summary>The same for <see cref="LeaderCall.Copies"/>.</summary>
+    public int Copies { get; set; }
 }

@@ -42,14 +42,18 @@ internal sealed class GroupParts(LeaderCalls calls, TransactionId id, Transactio
     /// <inheritdoc cref="Workspace.WakingPart"/>
     public int? WakingPart { get; private set; }
 
+    /// <inheritdoc cref="HoldTask.OnlyWaits"/>
+    public bool OnlyWaits { get; init; }
+
     /// <summary>The time of each round.</summary>
     public TimeSpan Timeout { get; set; } = attempt.Options.Timeout ?? calls.View.Options.Timeout;
 
     /// <summary>The same, with further time for a transaction that has had many steps.</summary>
     public TimeSpan RoundTime => Timeout * (1 + (_stepsSoFar / StepsPerTimeout));
 
-    /// <summary>A ring with other logs has come since the transaction began.</summary>
-    public bool IsOutdated => _groups.Generation != calls.View.Groups.Generation;
+    /// <summary>A ring with other logs, or with an emptied bucket, has come since the transaction began.</summary>
+    public bool IsOutdated => _groups.Generation != calls.View.Groups.Generation
+        || _groups.Ring.Buckets.LastGeneration != calls.View.Ring.Buckets.LastGeneration;
 
     /// <returns>The register, or the key with the generation of its bucket; or the reason why a transaction cannot use it.</returns>
     public KvResult<StoreKey> KeyOf(EntryKey name, bool stores) =>
@@ -112,7 +116,7 @@ internal sealed class GroupParts(LeaderCalls calls, TransactionId id, Transactio
             WriteHolders holders = key.IsStrong ? default : calls.View.HoldersOf(quorum, part.Group);
             part.Holders = new(Math.Max(part.Holders.W, holders.W), part.Holders.NeedsEachDatacenter || holders.NeedsEachDatacenter);
             AddStep(part, new LogStep(key, command), at);
-            part.LastKey = key;
+            (part.LastKey, part.Copies) = (key, Math.Max(part.Copies, OriginView.CopiesOf(quorum, attempt.Options, part.Group)));
         }
 
         return null;
@@ -139,6 +143,7 @@ internal sealed class GroupParts(LeaderCalls calls, TransactionId id, Transactio
     {
         Continues = part.HasHolds,
         IsSpanning = _all.Count > 1,
+        OnlyWaits = OnlyWaits,
         WithoutContext = true,
         ReplyBytesMax = attempt.ReplyBytesMax,
     };

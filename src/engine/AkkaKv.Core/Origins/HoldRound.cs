@@ -23,7 +23,7 @@ internal sealed class HoldRound(GroupParts parts, bool isOrdered, Action<IActorC
     {
         error = null;
         LogRoute route = parts.Calls.RouteOf(context, part.Group.Address);
-        if (route.Leader != context.Self.Node || !route.HasMajority || part.Steps.Count > StepsAtOnceMax
+        if (route.Leader != context.Self.Node || !route.HasMajority || part.Steps.Count > StepsAtOnceMax || part.Copies > 0
             || context.Shared.Find<Leaderships>()?.TryHold(context, route.Name, route.Term, parts.HoldOf(part)) is not { } ran)
             return false;
         part.NeedsRelease = true;
@@ -46,7 +46,8 @@ internal sealed class HoldRound(GroupParts parts, bool isOrdered, Action<IActorC
             if (part.Steps.Count == 0 || part.Call is not null)
                 continue;
             (part.NeedsRelease, _open) = (true, _open + 1);
-            part.Call = parts.Calls.Begin(context, part.Group.Address, new LeaderCall(parts.HoldOf(part), OnEnded) { BeginBy = _deadline });
+            var call = new LeaderCall(parts.HoldOf(part), OnEnded) { Copies = part.Copies, BeginBy = _deadline };
+            part.Call = parts.Calls.Begin(context, part.Group.Address, call);
             if (isOrdered)
                 return;
         }

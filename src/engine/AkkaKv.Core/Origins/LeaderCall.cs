@@ -47,6 +47,9 @@ internal sealed class LeaderCall(LeaderTask task, Action<IActorContext, LeaderCa
 
     public WriteHolders Holders { get; init; }
 
+    /// <inheritdoc cref="LeaderRequest.R"/>
+    public int Copies { get; init; }
+
     /// <summary>No leader begins it later.</summary>
     public required TimeSpan BeginBy { get; init; }
 

@@ -65,11 +65,18 @@ internal sealed class OriginView(GatewayOptions options, RingAdoption adoption, 
         return error;
     }
 
-    /// <summary>The holders also stand for a write's read: with a larger R, unordered writes may be on fewer owners.</summary>
+    /// <summary>The copies that a leader must merge: R if that meets the writes which a minority has accepted, and else 0.</summary>
+    /// <remarks>With an even N a majority meets them too, but only a request that names its R pays for that.</remarks>
+    public static int CopiesOf(in Quorum quorum, RequestOptions request, Group group) =>
+        quorum.R > group.Majority || (request.R > group.Voters - group.Majority + 1 && request.R <= group.Voters) ? quorum.R : 0;
+
+    /// <summary>True for a strict read that cannot have its R.</summary>
+    public bool LacksCopies(in Quorum quorum, Group group) =>
+        quorum.Strict && quorum.R > group.Majority && CountReachable(group.Address.Voters) < Math.Min(quorum.R, group.Voters);
+
     public WriteHolders HoldersOf(in Quorum quorum, Group group)
     {
         int w = quorum.VotesIn(Ring);
-        w = quorum.R <= w ? w : Math.Clamp(CountReachable(group.Address.Voters), w, quorum.R);
         return new(w > group.Majority ? w : 0, quorum.Named.W == Quorums.Each && Ring.HasFarLinks);
     }
 

@@ -62,7 +62,7 @@ internal sealed class Pipeline(ClientTransactions transactions, OrderedRun run, 
         while (count < Commands.Length && ReferenceEquals(view.Groups.Of(Commands[count].Key), group))
             count++;
         TakeSteps(count);
-        if (run.Request.IsAtomic && count < Commands.Length)
+        if ((run.Request.IsAtomic && count < Commands.Length) || (!_writes && view.LacksCopies(run.Plan.Quorum, group)))
         {
             Decline(context);
             return;
@@ -75,6 +75,7 @@ internal sealed class Pipeline(ClientTransactions transactions, OrderedRun run, 
         transactions.Calls.Begin(context, group.Address, new LeaderCall(task, OnEnded)
         {
             Writes = _writes,
+            Copies = OriginView.CopiesOf(run.Plan.Quorum, run.Request.Options, group),
             Holders = _writes ? view.HoldersOf(run.Plan.Quorum, group) : default,
             BeginBy = startedAt + Timeout,
         });

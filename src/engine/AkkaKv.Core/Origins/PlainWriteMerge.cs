@@ -14,21 +14,12 @@ internal sealed class PlainWriteMerge(LeaderCalls calls, PlainWriteStored write)
 {
     public void Send(IActorContext context)
     {
-        var barrier = new PipelineTask([new LogStep(write.Key, CommandOperation.BarrierOf(write.Key.Name))])
-        {
-            ReadsMajority = true,
-            WithoutContext = true,
-        };
+        var barrier = new PipelineTask([new LogStep(write.Key, CommandOperation.BarrierOf(write.Key.Name))]) { WithoutContext = true };
         (OriginView view, Group group) = (calls.View, calls.View.Groups.Of(write.Key));
 
         // The copies that the leader reads must meet the W copies of the write, whose N may differ from the ring's.
         int meeting = Math.Max(write.Quorum.N, group.Voters) - write.Quorum.CopiesIn(view.Ring) + 1;
-        int copies = Math.Min(meeting, view.CountReachable(group.Address.Voters));
-        calls.Begin(context, group.Address, new LeaderCall(barrier, OnEnded)
-        {
-            Holders = new(copies > group.Majority ? copies : 0, NeedsEachDatacenter: false),
-            BeginBy = write.Deadline,
-        });
+        calls.Begin(context, group.Address, new LeaderCall(barrier, OnEnded) { Copies = Math.Max(1, meeting), BeginBy = write.Deadline });
     }
 
     private void OnEnded(IActorContext context, LeaderCall call)

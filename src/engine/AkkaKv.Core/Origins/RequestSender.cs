@@ -38,6 +38,7 @@ internal sealed class RequestSender(ulong origin)
         {
             First = call.First,
             TimeLeft = call.BeginBy > now ? call.BeginBy - now : TimeSpan.Zero,
+            R = call.Copies,
             W = call.Holders.W,
             NeedsEachDatacenter = call.Holders.NeedsEachDatacenter,
             IsWitness = MemberOf(context, route.Name) is { IsRecovering: false, Group: var group } member && member.Term == route.Term

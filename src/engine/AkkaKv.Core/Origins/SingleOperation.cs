@@ -16,9 +16,16 @@ internal sealed class SingleOperation(LeaderCalls calls, OrderedCall request, Ti
     {
         Group group = calls.View.Groups.Of(request.Plan.Key);
         bool writes = request.Operation is not CommandOperation { IsRead: true };
+        if (!writes && calls.View.LacksCopies(request.Plan.Quorum, group))
+        {
+            Decline(context);
+            return;
+        }
+
         calls.Begin(context, group.Address, new LeaderCall(new PipelineTask([new LogStep(request.Plan.Key, request.Operation)]), OnEnded)
         {
             Writes = writes,
+            Copies = OriginView.CopiesOf(request.Plan.Quorum, request.Request.Options, group),
             Holders = writes ? calls.View.HoldersOf(request.Plan.Quorum, group) : default,
             BeginBy = Deadline,
         });

@@ -52,12 +52,16 @@ internal sealed class SpanningPipeline(ClientTransactions all, Action<IActorCont
     private void OnHeld(IActorContext context, KvError? error)
     {
         for (int at = 0; at < _steps.Length && error is null; at++)
-            error = _steps[at].Command!.Bounded(_parts.Results[at]).Error;
+            error = _steps[at].Command!.Bounded(_parts.Results[at]).Error ?? (PrecedesClients(at) ? TransactionErrors.MustRunAlone : null);
         if (error is null)
             new TransactionCommit(_parts, all.Settlements, End).Begin(context);
         else
             End(context, error);
     }
+
+    // Blocked clients come before the next command on their key, so these commands cannot share a transaction.
+    private bool PrecedesClients(int at) =>
+        _parts.Results[at].WakesClients && _steps.Skip(at + 1).Any(later => later.Key.Name.Span.SequenceEqual(_steps[at].Key.Name.Span));
 
     private void End(IActorContext context, KvError? error)
     {

@@ -128,6 +128,7 @@ internal sealed class TransactionCommit(GroupParts parts, Settlements settlement
         part.Call = parts.Calls.Begin(context, part.Group.Address, new LeaderCall(task, OnEnded)
         {
             Writes = writes,
+            Copies = part.Copies,
             Holders = writes ? part.Holders : default,
             BeginBy = context.Now + parts.RoundTime,
             Patience = writes ? LeaderCalls.PatienceOf(parts.Timeout) : TimeSpan.Zero,

@@ -14,8 +14,8 @@ internal sealed record StoredVersion(
 
 /// <summary>How a node stores the entries of one key: a tree in pages, and the edits since then.</summary>
 /// <remarks>
-/// Invariant: a head names only durable pages, and holds all other edits itself. So a write is one record, and a crash between pages leaves
-/// only unused ones. Layout after the shared part of a head: the roots of the entries and of their index, each 0, or 1 and a reference; the
+/// Invariant: a head names only pages before it in the log, and holds all other edits. So a write is one record, and a crash leaves at most
+/// unused pages. Layout after the shared part of a head: the roots of the entries and of their index, each 0, or 1 and a reference; the
 /// number of edits since; their places; their size; the newest page of the change list (8 bytes); the newest edits, each with its length.
 /// A page of the change list has the format byte, the number of the page before it, and edits.
 /// </remarks>

@@ -66,7 +66,9 @@ internal sealed class SpillCoordinator(ChangeList changes, ulong page, Address r
             // Removals must work on a full disk too.
             var write = new StoreWriteRequest(PageKeys.Of(changes.Source.Key, page), _bytes, page, context.Self, StoreSpace.Pages);
             bool frees = changes.IsDraining || changes.Newest.Tree.Bytes <= changes.Base.Tree.Bytes;
-            context.SendToStore(write with { IsCopy = true, FreesSpace = frees });
+
+            // A head that names the page follows it in the log, so the sync of that head covers both.
+            context.SendToStore(write with { IsCopy = true, FreesSpace = frees, Sync = SyncNeed.Later });
         }
         else if (!SaveDue.TryLater(context, done.Outcome, ++_tries))
         {

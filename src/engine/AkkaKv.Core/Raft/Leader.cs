@@ -151,6 +151,19 @@ internal sealed class Leader
             !one.Responder.IsRecovering && (ask.isSynced ? one.Synced : one.Written) >= ask.index)
         | ((isSynced ? Log.Synced : Log.Written) >= index ? Options.SelfMask : 0);
 
+    /// <summary>These members continue after this index or a later one, also those that copy a snapshot first.</summary>
+    public long NeededAfter(uint members)
+    {
+        long index = long.MaxValue;
+        foreach (Progress one in _others)
+        {
+            if ((members & (1u << one.Member)) != 0)
+                index = Math.Min(index, one.State == ProgressState.Snapshot ? one.Snapshot.Last.Index : one.Written);
+        }
+
+        return index;
+    }
+
     /// <summary>Hands the log over to another voter once that has all entries. The leader continues if that takes too long.</summary>
     public void TransferTo(int voter)
     {

@@ -25,15 +25,12 @@ internal sealed record CatchUpResponse(bool IsCatchingUp) : Message;
 internal sealed class GroupActor(
     GatewayOptions gateway, ReplicaOptions replica, ClusterConfiguration first, ulong directory, LogTails tails, OwnMembers own) : Actor
 {
-    // A cache with less room than this share of its keys soon evicts for space.
-    private const double CacheRoomMin = 0.125;
-
     // A node that stops waits so long for other voters to take over. They may all be stopping too.
     private static readonly TimeSpan DrainPatience = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan SpaceCheckInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly Leaderships _leaderships = new(gateway, replica, tails);
     private readonly MemberTable _members = new(own);
+    private readonly KeptEntries _kept = new();
 
     // A Pass is in the inbox.
     private bool _isPassDue;
@@ -44,7 +41,6 @@ internal sealed class GroupActor(
 
     // The caller that waits for the end of a purge; null for none. A node runs one purge at a time.
     private Address? _purger;
-    private TimeSpan _spaceCheckAt;
 
     private NodeView View => field ??= new NodeView(_members, _leaderships, first, directory);
 
@@ -153,7 +149,7 @@ internal sealed class GroupActor(
             node.Envelopes.Flush(context);
             node.Snapshots.Flush(context, node.Ring.Epoch);
             PassStore(context, node.Store);
-            StartTimer(context, HostedMember.Earlier(deadline, node.Store.Writes.Deadline));
+            StartTimer(context, HostedMember.Earlier(deadline, HostedMember.Earlier(node.Store.Writes.Deadline, _kept.Deadline)));
         }
 
         _leaderships.Flush(context);
@@ -162,15 +158,7 @@ internal sealed class GroupActor(
 
     private void PassStore(IActorContext context, GroupStore store)
     {
-        // Applied entries only spare a lagging member its snapshot, so they give way to the users' data.
-        if (context.Now >= _spaceCheckAt && store.State == LoadState.Loaded)
-        {
-            _spaceCheckAt = context.Now + SpaceCheckInterval;
-            store.IsShortOfSpace = context.Store.Shortage is not null || context.Store.Eviction?.ExcessShare > -CacheRoomMin;
-            if (store.IsShortOfSpace)
-                store.Purge();
-        }
-
+        _kept.Pass(context, store);
         foreach (Message request in store.EndPass(context.Now))
             context.SendToStore(request);
         if (_purger is not { } purger || store.IsPurging)

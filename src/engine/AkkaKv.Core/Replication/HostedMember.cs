@@ -139,6 +139,10 @@ internal sealed class HostedMember
         // A learner applies its tail when it learns that most voters are dead. Their successor must not replace that tail before.
         if (IsLearner && (envelope.Dead & ~_plan.Dead) != 0)
             return;
+
+        // A full member has been spared these entries, and the rest of its reserve is for the deletes that repair brings.
+        if (message is AppendRequest { Entries: [.., var last] } late && last.Id.Index <= late.Commit && context.Store.IsReserveLow)
+            return;
         _full = envelope.IsFull ? _full | (1u << from) : _full & ~(1u << from);
         _filling = envelope.IsFilling ? _filling | (1u << from) : _filling & ~(1u << from);
         BeginInput(context);
@@ -284,6 +288,7 @@ internal sealed class HostedMember
         long heldByAll = Raft.Leader?.HeldByAll ?? 0;
         uint spared = _leading?.Requests.Spared ?? 0;
         Records.Release(heldByAll);
+        Records.NeededAfter = Raft.Leader?.NeededAfter(_reachable & ~_full) ?? long.MaxValue;
         for (int at = 0; at < effects.Count; at++)
         {
             switch (effects[at])

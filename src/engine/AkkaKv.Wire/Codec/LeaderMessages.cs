@@ -47,6 +47,7 @@ internal static class LeaderMessages
                 | (request.IsWitness ? IsWitness : 0));
             LeaderTasks.Pack(ref writer, request.Task);
             writer.Duration(request.TimeLeft);
+            writer.Count(request.R);
             writer.Count(request.W);
             if (request.First is not { } first)
                 continue;
@@ -68,6 +69,7 @@ internal static class LeaderMessages
             requests[at] = new(log, term, id, LeaderTasks.Unpack(ref reader))
             {
                 TimeLeft = reader.Duration(),
+                R = reader.Count(0, QuorumRules.ReplicasMax, "R is 0 to 15"),
                 W = reader.Count(0, QuorumRules.ReplicasMax, "W is 0 to 15"),
                 First = (flags & IsRepeated) == 0
                     ? null

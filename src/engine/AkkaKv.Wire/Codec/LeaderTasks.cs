@@ -54,7 +54,7 @@ internal static class LeaderTasks
     {
         switch (task)
         {
-            case PipelineTask pipeline: Pack(ref writer, Kind.Pipeline, pipeline, pipeline.ReadsMajority); break;
+            case PipelineTask pipeline: Pack(ref writer, Kind.Pipeline, pipeline, ownFlag: false); break;
             case ExecuteTask execute: Pack(ref writer, Kind.Execute, execute, execute.AbortsAtError); break;
             case CommitTask commit: Pack(ref writer, commit); break;
             case InquireTask inquire: Pack(ref writer, Kind.Inquire, inquire.Transaction); break;
@@ -64,6 +64,7 @@ internal static class LeaderTasks
             case HoldTask hold:
                 Pack(ref writer, Kind.Hold, hold, hold.Continues);
                 writer.Flag(hold.IsSpanning);
+                writer.Flag(hold.OnlyWaits);
                 break;
             case DecideTask decide:
                 Pack(ref writer, Kind.Decide, decide.Transaction);
@@ -164,7 +165,7 @@ internal static class LeaderTasks
         LogStep[] steps = UnpackSteps(ref reader, takesWrites: kind == Kind.Pipeline);
         return kind switch
         {
-            Kind.Pipeline => new PipelineTask(steps) { WithoutContext = isBare, ReplyBytesMax = limit, ReadsMajority = own },
+            Kind.Pipeline => new PipelineTask(steps) { WithoutContext = isBare, ReplyBytesMax = limit },
             Kind.Execute => new ExecuteTask(steps, own) { WithoutContext = isBare, ReplyBytesMax = limit },
             Kind.Hold => new HoldTask(UnpackTransaction(ref reader), steps)
             {
@@ -172,6 +173,7 @@ internal static class LeaderTasks
                 ReplyBytesMax = limit,
                 Continues = own,
                 IsSpanning = reader.Flag(),
+                OnlyWaits = reader.Flag(),
             },
             _ => new CommitTask(UnpackTransaction(ref reader), steps)
             {
