@@ -128,7 +128,7 @@ public sealed class FullMemberTests
         store.Shortage = "its memory is nearly full";
         World.Advance(TimeSpan.FromSeconds(2));
 
-        (store.KeysIn(StoreSpace.Entries).Count() > 3).ShouldBe(keeps);
+        (store.KeysIn(StoreSpace.Entries).Length > 3).ShouldBe(keeps);
     }
 
     // The leader learns it from the responses to one write.
