@@ -17,9 +17,9 @@ public sealed class ReplayTests
     // These hashes must be equal on every machine. A change of the protocol, the wire format, the store's pace or the simulator may
     // change them: replay the seeds with --exact and record the new hashes here. Any other change must not.
     [Theory]
-    [InlineData(1, "565dce3b90bcdc29")]
-    [InlineData(2, "506dcd617052688d")]
-    [InlineData(3, "20ebd8df0d8e6a64")]
+    [InlineData(1, "81efde8f0a22a76e")]
+    [InlineData(2, "c8f22dab288eb2b6")]
+    [InlineData(3, "e9b5dfa9fd204065")]
     public void A_seed_has_the_recorded_trace(ulong seed, string hash) =>
         SimulationRun.Of(new SimulationOptions(seed)).TraceHash.ToString("x16").ShouldBe(hash);
 

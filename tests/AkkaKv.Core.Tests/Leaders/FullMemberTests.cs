@@ -105,7 +105,11 @@ public sealed class FullMemberTests
 
         _cluster.Kill(Followers[1]);
         World.Advance(TimeSpan.FromSeconds(1));
+        World.Trace.Clear();
+        World.Advance(TimeSpan.FromSeconds(1));
         full.Object(StoreKey.Of("db0", "new"u8)).IsEmpty.ShouldBeTrue();
+        World.Trace.SelectMany(sent => OrderWorld.RaftMessagesOf(sent.Message)).OfType<Core.Raft.AppendRequest>()
+            .ShouldAllBe(append => append.Entries.Length == 0);
 
         full.IsReserveLow = false;
         World.Advance(TimeSpan.FromSeconds(1));

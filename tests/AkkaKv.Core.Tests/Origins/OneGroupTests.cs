@@ -261,6 +261,18 @@ public sealed class OneGroupTests
     }
 
     [Fact]
+    public void A_command_with_a_W_of_1_waits_for_all_owners_in_a_bucket_with_one_copy()
+    {
+        var cluster = new OriginWorld(nodes: 3, new BucketDefaults(N: 1));
+
+        cluster.World.Finish(cluster.World.Ask(
+            cluster.OtherThanLeadersOf("k"), to => new GatewayOperationRequest(OrderWorld.Key, OrderWorld.CommandOf("incr k"), new(W: 1), to)))
+            .ShouldBe("1");
+
+        cluster.World.Trace.Select(sent => sent.Message).OfType<LeaderRequests>().Last().Requests[^1].W.ShouldBe(3);
+    }
+
+    [Fact]
     public void A_strict_read_is_refused_without_its_R()
     {
         _cluster.Kill(Follower);

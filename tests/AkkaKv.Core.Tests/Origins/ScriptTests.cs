@@ -2,6 +2,7 @@ using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Leaders;
 using AkkaKv.Core.Tests.Harness;
+using AkkaKv.Core.Transactions;
 
 namespace AkkaKv.Core.Tests.Origins;
 
@@ -43,12 +44,17 @@ public sealed class ScriptTests
     {
         var holder = new TestTransaction(_world, Leader, _programs.Bucket, number: 1);
         holder.Run("incr hot").ShouldBe("1");
-
+        _world.StartAll(Leader, "incr hot");
         List<string>[] results = [.. Enumerable.Range(0, 5).Select(_ => _programs.Start(Leader, "incr hot;get cold"))];
+        int released = 0;
+        _programs.Delays = (_, _, message) => message is TransactionResponse { Workspace: not null } && ++released > 0;
 
-        _world.Trace.SelectMany(sent => OriginWorld.TasksOf(sent.Message)).Count(task => task is HoldTask { OnlyWaits: true }).ShouldBe(4);
-        holder.Commit();
-        results.Select(_programs.Finish).ShouldBe(["2,", "3,", "4,", "5,", "6,"], ignoreOrder: true);
+        holder.Start(TransactionAction.Commit).Finish();
+
+        released.ShouldBe(5);
+        _programs.Delays = (_, _, _) => false;
+        _programs.Release();
+        results.Select(_programs.Finish).ShouldBe(["3,", "4,", "5,", "6,", "7,"], ignoreOrder: true);
     }
 
     [Theory]

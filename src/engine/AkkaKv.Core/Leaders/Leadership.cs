@@ -73,7 +73,7 @@ internal sealed class Leadership
     public QuorumHalf FurtherHolders { get => _replies.FurtherHolders; set => _replies.FurtherHolders = value; }
 
     /// <summary>The full members that get no entries for now, because no quorum and no seal needs them.</summary>
-    public uint Spared => Full.LaggingOf(_leader) is > 0 and var lagging && !IsClosing && FurtherHolders.IsEmpty
+    public uint Spared => Full.LaggingOf(_leader) is > 0 and var lagging && MaySpare
         && _member.IsMajority(_reachable & ~lagging & _leader.HoldersOf(_member.Log.Commit, isSynced: false)) && !_replies.AwaitsMore
             ? lagging
             : 0;
@@ -91,6 +91,9 @@ internal sealed class Leadership
 
     public bool NeedsTicks => HasParked || _keys.Holds.HasTransactions || !_keys.Blocked.IsEmpty || !Prepares.IsEmpty
         || AwaitsSync || Full.NeedsPolls || (IsApplied && !IsLoaded) || _leader.IsBusy;
+
+    // During a change of the members, each of them needs all entries.
+    private bool MaySpare => !IsClosing && FurtherHolders.IsEmpty;
 
     // The replicas have all entries of earlier terms.
     private bool IsApplied => _member.Log.Applied.Last.Index >= _leader.FirstIndex;
@@ -281,7 +284,9 @@ internal sealed class Leadership
         if (!_large.Admits(request.Task, context.Now))
             return false;
         _keys.State.BeginRequest();
-        Full.Needed = Full.Ranks == 0 || _replies.Suffice(request, _reachable & ~Full.Ranks) ? null : _group.NamesOf(Full.Ranks);
+        Full.Needed = Full.Ranks == 0 || (MaySpare && _replies.Suffice(request, _reachable & ~Full.Ranks))
+            ? null
+            : _group.NamesOf(Full.Ranks);
         if (request.Task is ProgramTask program && _node.Programs.TryBegin(context, this, open, program))
             _parked.Open(request.Id);
         else if ((request.Task is ProgramTask ? Outcomes.EndOf(ProgramState.Declined, default) : _tasks.Run(context, open)) is { } end)

@@ -79,7 +79,7 @@ internal sealed class RegisterRuns(Leaderships node, GroupKeys keys)
         {
             DefaultExpiryMillis = node.Ring.Buckets.DefaultExpiryOf(key, nowMillis),
             Work = Work,
-            Retention = NameRetention.Of(node.Ring.Buckets, key, context.ClusterNow),
+            Retention = NameRetention.Of(context, node.Ring.Buckets, key),
         };
 
     /// <summary>Runs a request, which first removes the keys and the leases that have ended.</summary>

@@ -74,9 +74,11 @@ internal sealed class OriginView(GatewayOptions options, RingAdoption adoption, 
     public bool LacksCopies(in Quorum quorum, Group group) =>
         quorum.Strict && quorum.R > group.Majority && CountReachable(group.Address.Voters) < Math.Min(quorum.R, group.Voters);
 
+    /// <summary>A larger R raises the holders too: in a bucket with a smaller N, only so many meet its plain reads.</summary>
     public WriteHolders HoldersOf(in Quorum quorum, Group group)
     {
         int w = quorum.VotesIn(Ring);
+        w = quorum.R <= w ? w : Math.Clamp(CountReachable(group.Address.Voters), w, quorum.R);
         return new(w > group.Majority ? w : 0, quorum.Named.W == Quorums.Each && Ring.HasFarLinks);
     }
 

@@ -14,7 +14,7 @@ namespace AkkaKv.Core.Registers;
 /// </remarks>
 /// <param name="Catalog">The epoch of the buckets' settings that it is from.</param>
 /// <param name="Millis">0 without a history, and for a register that is no tag.</param>
-/// <param name="NowMillis">The leader's time. That of a request is behind if its node has just started with a wrong clock.</param>
+/// <param name="NowMillis">The leader's time, or later. That of a request is behind if its node has just started with a wrong clock.</param>
 [StructLayout(LayoutKind.Auto)]
 internal readonly record struct NameRetention(long Catalog, long Millis, long NowMillis = 0)
 {
@@ -24,12 +24,15 @@ internal readonly record struct NameRetention(long Catalog, long Millis, long No
     // The clock that ends a name may be a little ahead of the one that judges a cursor.
     private const long ClockErrorMillis = 10_000;
 
-    public static NameRetention Of(BucketCatalog buckets, StoreKey key, DateTimeOffset now) => new(
+    // Until all members have told their time, the median may be that of a few clocks that are far behind.
+    private const long DoubtMillis = 3_600_000;
+
+    public static NameRetention Of(IActorContext context, BucketCatalog buckets, StoreKey key) => new(
         buckets.Epoch,
         buckets.RetentionOf(key) is { } kept && !StrongNames.TagOf(key.Name.Span).IsEmpty
             ? (long)kept.TotalMilliseconds + ClockErrorMillis
             : 0,
-        now.ToUnixTimeMilliseconds());
+        context.ClusterNow.ToUnixTimeMilliseconds() + (context.Clock is { LacksMembers: false, AwaitsReadings: false } ? 0 : DoubtMillis));
 
     /// <summary>The time that counts for this content: that of its mark, if the mark is newer.</summary>
     public long MillisIn(RegisterContent content) => MarkOf(content) is var mark && mark.Catalog > Catalog ? mark.Millis : Millis;

@@ -140,8 +140,8 @@ internal sealed class HostedMember
         if (IsLearner && (envelope.Dead & ~_plan.Dead) != 0)
             return;
 
-        // A full member has been spared these entries, and the rest of its reserve is for the deletes that repair brings.
-        if (message is AppendRequest { Entries: [.., var last] } late && last.Id.Index <= late.Commit && context.Store.IsReserveLow)
+        // A full member that was spared keeps the rest of its reserve for the deletes of repairs. A rejection would cause a repetition.
+        if (message is AppendRequest late && Raft.Log.Last.Index < late.Commit && context.Store.IsReserveLow)
             return;
         _full = envelope.IsFull ? _full | (1u << from) : _full & ~(1u << from);
         _filling = envelope.IsFilling ? _filling | (1u << from) : _filling & ~(1u << from);

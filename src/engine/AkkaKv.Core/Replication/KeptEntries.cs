@@ -23,7 +23,9 @@ internal sealed class KeptEntries
 
     public void Pass(IActorContext context, GroupStore store)
     {
-        bool isDue = context.Now >= _checkAt && store.State == LoadState.Loaded;
+        if (store.State != LoadState.Loaded)
+            return;
+        bool isDue = context.Now >= _checkAt;
         if (isDue)
         {
             _isShort = context.Store.Shortage is not null || context.Store.Eviction?.ExcessShare > -CacheRoomMin;
