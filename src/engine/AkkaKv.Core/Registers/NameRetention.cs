@@ -14,7 +14,7 @@ namespace AkkaKv.Core.Registers;
 /// </remarks>
 /// <param name="Catalog">The epoch of the buckets' settings that it is from.</param>
 /// <param name="Millis">0 without a history, and for a register that is no tag.</param>
-/// <param name="NowMillis">The leader's time, or later. That of a request is behind if its node has just started with a wrong clock.</param>
+/// <param name="NowMillis">At least the leader's time. A request's is behind if its node has just started with a wrong clock.</param>
 [StructLayout(LayoutKind.Auto)]
 internal readonly record struct NameRetention(long Catalog, long Millis, long NowMillis = 0)
 {
@@ -32,7 +32,7 @@ internal readonly record struct NameRetention(long Catalog, long Millis, long No
         buckets.RetentionOf(key) is { } kept && !StrongNames.TagOf(key.Name.Span).IsEmpty
             ? (long)kept.TotalMilliseconds + ClockErrorMillis
             : 0,
-        context.ClusterNow.ToUnixTimeMilliseconds() + (context.Clock is { LacksMembers: false, AwaitsReadings: false } ? 0 : DoubtMillis));
+        context.ClusterNow.ToUnixTimeMilliseconds() + (context.Clock.LacksMembers || context.Clock.AwaitsReadings ? DoubtMillis : 0));
 
     /// <summary>The time that counts for this content: that of its mark, if the mark is newer.</summary>
     public long MillisIn(RegisterContent content) => MarkOf(content) is var mark && mark.Catalog > Catalog ? mark.Millis : Millis;
