@@ -156,6 +156,7 @@ public sealed class LogStore : INodeStore
             ScheduleRead = _options.ScheduleRead ?? _readers.Run,
             Changes = _changes,
         };
+        index.Eviction.Loops = _log.Indexes;
         index.Eviction.MeasureExcess = () => Math.Max(_memory.ExcessShare, backend.ExcessShare);
         StorePort port = new StorePort(loop, completed, index, _queue, _loopOfHash, backend, _log.Facts, _memory, _loopReaders).Open();
         port.ReportMemory();

@@ -79,7 +79,7 @@ public sealed class MemoryStore : INodeStore
         Invariant.Require(loop >= 0 && loop < _backends.Length, "the loop is one of the store's", loop);
         Invariant.Require(_backends[loop] is null, "each loop opens its port once", loop);
         var backend = new MemoryBackend(_indexes[loop], _pending, TakeDots, Identity.WriterId, _options.DotsPerBlock);
-        _indexes[loop].Eviction.MeasureExcess = () => _memory.ExcessShare;
+        (_indexes[loop].Eviction.Loops, _indexes[loop].Eviction.MeasureExcess) = (_indexes, () => _memory.ExcessShare);
         (_backends[loop], _loops[loop]) = (backend, completed);
         _indexes[loop].Clock.Open(_options.Time);
         return new StorePort(loop, completed, _indexes[loop], _pending, _loopOfHash, backend, _facts, _memory, _readers).Open();

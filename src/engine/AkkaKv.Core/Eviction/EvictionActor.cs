@@ -29,6 +29,9 @@ internal sealed class EvictionActor(EvictionScope scope, GatewayOptions gateway)
     private const double SizeStep = 0.06;
     private const double SpaceStep = 0.02;
 
+    // An event loop with less than this share of its part of the node's keys makes space one step later.
+    private const double SmallLoopShare = 0.9;
+
     // The store only estimates what an eviction frees, so a large shortage is met in steps.
     private const double ExcessShareMax = 0.125;
 
@@ -191,7 +194,10 @@ internal sealed class EvictionActor(EvictionScope scope, GatewayOptions gateway)
 
         // The store's figures still include the keys whose deletes are under way, and the pages of deleted ones.
         long held = index.SizeOf(bucket: null, ranked.All).Bytes + _windows.Sum(static window => window.UnderWay.Bytes);
-        double share = Math.Min(excess - ((double)index.FreeingBytes / Math.Max(1, held)), ExcessShareMax);
+
+        // The event loop whose deletes end first would meet each excess alone, and so lose all its keys.
+        double step = held < SmallLoopShare * ranked.ShareOfNode * index.BytesOfNode ? SpaceStep : 0;
+        double share = Math.Min(excess - step - ((double)index.FreeingBytes / Math.Max(1, held)), ExcessShareMax);
         if (Shrink(context, bucket: null, ranked, held * (1 - share) / ranked.All.Count) > 0)
             return true;
 

@@ -15,6 +15,9 @@ internal sealed class RankedPartitions
 
     public List<int> All { get; } = [];
 
+    /// <summary>The part of the node's partitions that these are.</summary>
+    public double ShareOfNode { get; private set; }
+
     public List<int> this[int rank] => _byRank[rank];
 
     /// <param name="evictor">Its number is the event loop.</param>
@@ -22,16 +25,20 @@ internal sealed class RankedPartitions
     public static RankedPartitions Of(
         Address evictor, int loops, RingSnapshot ring, ReachabilitySnapshot reachability, Func<int, NodeId[]> ownersOf)
     {
-        var ranked = new RankedPartitions();
-        for (int partition = (int)evictor.Number; partition < ring.Partitions; partition += loops)
+        (var ranked, int owned) = (new RankedPartitions(), 0);
+        for (int partition = 0; partition < ring.Partitions; partition++)
         {
             NodeId[] owners = ownersOf(partition);
             if (Array.IndexOf(owners, evictor.Node) is not (>= 0 and var place))
+                continue;
+            owned++;
+            if (partition % loops != (int)evictor.Number)
                 continue;
             ranked[Math.Min(owners.Take(place).Count(reachability.IsReachable), Ranks - 1)].Add(partition);
             ranked.All.Add(partition);
         }
 
+        ranked.ShareOfNode = (double)ranked.All.Count / Math.Max(1, owned);
         return ranked;
     }
 }

@@ -9,6 +9,9 @@ public interface IEvictionIndex
     /// <summary>The share of the node's tracked keys that must go for its memory or disk; negative while it has space.</summary>
     double ExcessShare { get; }
 
+    /// <summary>The size of the tracked keys of all event loops.</summary>
+    long BytesOfNode { get; }
+
     /// <summary>Set by the actor that evicts, for those that begin writes.</summary>
     EvictionLag Lag { get; set; }
 

@@ -39,6 +39,11 @@ internal sealed class EvictionIndex(KeyIndex index, IndexEntries entries, int pa
 
     public Func<double> MeasureExcess { get; set; } = static () => -1;
 
+    /// <summary>The indexes of all event loops, this one among them.</summary>
+    public IReadOnlyList<LoopIndex> Loops { get; set; } = [];
+
+    public long BytesOfNode => Loops.Sum(static loop => loop.Eviction.Lists.Bytes);
+
     public EvictionLag Lag { get; set; }
 
     public long FreeingBytes { get; set; }
