@@ -42,7 +42,7 @@ internal sealed class EntryApplier(Group group, Leaderships node) : ILogTail
     private ulong _markedBallot;
     private NodeId _source;
 
-    // The last entry that was already committed when this member got it. Its clients may have had their replies long ago.
+    // The last entry that this member has missed at first. Its clients may have had their replies long ago.
     private long _lastLate;
 
     // The last entry of the round, and its unfinished writes, among them the refused ones. Both are 0 between rounds.
@@ -79,6 +79,16 @@ internal sealed class EntryApplier(Group group, Leaderships node) : ILogTail
         if (BusySince is null && log.Applicable > Merged)
             BeginRound(context, log);
         node.Waits.Release(context);
+    }
+
+    /// <summary>A leader sends its own entries before their commit, unless the member has missed them. A slow member has not.</summary>
+    public void OnAppend(AppendRequest append)
+    {
+        foreach (LogEntry entry in append.Entries)
+        {
+            if (entry.Id.Index <= append.Commit || entry.Id.Term < append.Term)
+                _lastLate = Math.Max(_lastLate, entry.Id.Index);
+        }
     }
 
     /// <summary>The member is removed.</summary>
@@ -172,7 +182,6 @@ internal sealed class EntryApplier(Group group, Leaderships node) : ILogTail
             EntryBody? body = entry.HasBody ? EntryBody.Of(entry) : NoWrites;
             Invariant.Require(body is not null, "the host has checked the body of each entry", entry.Id);
             _tail.Add((entry.Id, body));
-            _lastLate = index <= log.Commit ? index : _lastLate;
             Count(body, 1);
         }
 

@@ -147,6 +147,8 @@ internal sealed class HostedMember
         _filling = envelope.IsFilling ? _filling | (1u << from) : _filling & ~(1u << from);
         BeginInput(context);
         Raft.Receive(from, message);
+        if (message is AppendRequest received)
+            _applier.OnAppend(received);
         _leading?.Requests.OnSpace(_full & _reachable, _filling & _reachable);
         if (message is LeaderMessage && message.Term == Raft.Term)
             Records.Release(envelope.HeldByAll);
