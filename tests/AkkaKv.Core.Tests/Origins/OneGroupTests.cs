@@ -282,6 +282,26 @@ public sealed class OneGroupTests
             .ShouldBe("NotAttempted");
     }
 
+    // Three of five copies may include only one voter. Two of five overlap no read, so they promise nothing.
+    [Theory]
+    [InlineData(2, 0, "")]
+    [InlineData(3, 3, "NotAttempted")]
+    public void A_strict_read_in_a_bucket_with_a_larger_N_needs_all_voters_if_its_quorums_overlap(int quorum, int copies, string reply)
+    {
+        var cluster = new OriginWorld(nodes: 5, new BucketDefaults(N: 5, R: quorum, W: quorum));
+        NodeId[] voters = cluster.GroupOf("k").Address.Voters;
+        RequestOptions strict = new(Mode: QuorumMode.Strict);
+
+        Read(voters[1]).ShouldBe("");
+        cluster.World.Trace.Select(sent => sent.Message).OfType<LeaderRequests>().Last().Requests[^1].R.ShouldBe(copies);
+
+        cluster.Kill(voters[1]);
+        Read(voters[0]).ShouldBe(reply);
+
+        string Read(NodeId node) => cluster.World.Finish(
+            cluster.World.Ask(node, to => new GatewayOperationRequest(OrderWorld.Key, OrderWorld.CommandOf("get k"), strict, to)));
+    }
+
     [Fact]
     public void A_plain_write_that_no_leader_confirms_is_indeterminate()
     {

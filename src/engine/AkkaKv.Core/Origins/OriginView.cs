@@ -66,7 +66,10 @@ internal sealed class OriginView(GatewayOptions options, RingAdoption adoption, 
     }
 
     /// <summary>The copies that a leader must merge: R if that meets the writes which a minority has accepted, and else 0.</summary>
-    /// <remarks>With an even N a majority meets them too, but only a request that names its R pays for that.</remarks>
+    /// <remarks>
+    /// With an even N a majority meets them too, but only a request that names its R pays for that.
+    /// An R that <see cref="CommandQuorums"/> derives counts too: a plain write of that bucket may be on only one voter.
+    /// </remarks>
     public static int CopiesOf(in Quorum quorum, RequestOptions request, Group group) =>
         quorum.R > group.Majority || (request.R > group.Voters - group.Majority + 1 && request.R <= group.Voters) ? quorum.R : 0;
 
