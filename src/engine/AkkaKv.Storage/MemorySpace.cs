@@ -60,8 +60,9 @@ internal sealed class MemorySpace(StoreOptions options, StoreContents contents)
     public bool Admits(StoreWriteRequest write, bool isNewKey)
     {
         // A log that stopped at one entry would take no delete either. Its members bound these writes.
-        bool isOfLog = write.Sync == SyncNeed.Later || write.Space is StoreSpace.Entries or StoreSpace.Pages;
-        if (write.Key.IsSystem || (write.FreesSpace && (!isNewKey || isOfLog)))
+        // Pages pass outside a log too. They copy a value that an owner has admitted, or replace pages that a sweep then frees.
+        bool isBoundedBySender = write.Sync == SyncNeed.Later || write.Space is StoreSpace.Entries or StoreSpace.Pages;
+        if (write.Key.IsSystem || (write.FreesSpace && (!isNewKey || isBoundedBySender)))
             return true;
 
         // Deletes of absent keys must leave a part of the reserve to those that make space.
