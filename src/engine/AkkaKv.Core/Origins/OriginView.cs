@@ -3,6 +3,7 @@ using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Groups;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Leaders;
 using AkkaKv.Core.Membership;
 using AkkaKv.Core.Ring;
 
@@ -84,6 +85,17 @@ internal sealed class OriginView(GatewayOptions options, RingAdoption adoption, 
         w = quorum.R <= w ? w : Math.Clamp(CountReachable(group.Address.Voters), w, quorum.R);
         return new(w > group.Majority ? w : 0, quorum.Named.W == Quorums.Each && Ring.HasFarLinks);
     }
+
+    /// <summary>The call for commands outside a transaction, with the copies and the holders that their quorum needs.</summary>
+    public LeaderCall CallOf(
+        StepsTask task, Action<IActorContext, LeaderCall> ended, Group group, in Quorum quorum, RequestOptions request, bool writes,
+        TimeSpan beginBy) => new(task, ended)
+        {
+            Writes = writes,
+            Copies = CopiesOf(quorum, request, group),
+            Holders = writes ? HoldersOf(quorum, group) : default,
+            BeginBy = beginBy,
+        };
 
     /// <summary>Counts a commit among the gateway's requests, so that its logs stay until it has its outcome.</summary>
     /// <returns>The message that <see cref="EndRequest"/> needs.</returns>

@@ -72,13 +72,8 @@ internal sealed class Pipeline(ClientTransactions transactions, OrderedRun run, 
         StepsTask task = run.Request.IsAtomic
             ? new ExecuteTask(_steps, AbortsAtError: false) { WithoutContext = true, ReplyBytesMax = ReplyBytesMax }
             : new PipelineTask(_steps) { WithoutContext = withoutContext };
-        transactions.Calls.Begin(context, group.Address, new LeaderCall(task, OnEnded)
-        {
-            Writes = _writes,
-            Copies = OriginView.CopiesOf(run.Plan.Quorum, run.Request.Options, group),
-            Holders = _writes ? view.HoldersOf(run.Plan.Quorum, group) : default,
-            BeginBy = startedAt + Timeout,
-        });
+        LeaderCall call = view.CallOf(task, OnEnded, group, run.Plan.Quorum, run.Request.Options, _writes, startedAt + Timeout);
+        transactions.Calls.Begin(context, group.Address, call);
     }
 
     private void TakeSteps(int count)

@@ -22,13 +22,9 @@ internal sealed class SingleOperation(LeaderCalls calls, OrderedCall request, Ti
             return;
         }
 
-        calls.Begin(context, group.Address, new LeaderCall(new PipelineTask([new LogStep(request.Plan.Key, request.Operation)]), OnEnded)
-        {
-            Writes = writes,
-            Copies = OriginView.CopiesOf(request.Plan.Quorum, request.Request.Options, group),
-            Holders = writes ? calls.View.HoldersOf(request.Plan.Quorum, group) : default,
-            BeginBy = Deadline,
-        });
+        var task = new PipelineTask([new LogStep(request.Plan.Key, request.Operation)]);
+        LeaderCall call = calls.View.CallOf(task, OnEnded, group, request.Plan.Quorum, request.Request.Options, writes, Deadline);
+        calls.Begin(context, group.Address, call);
     }
 
     private void OnEnded(IActorContext context, LeaderCall call)
