@@ -29,7 +29,7 @@ public sealed class SteadyServiceTests(ITestOutputHelper output)
     public Task Restarts_a_join_and_a_leave_only_delay_a_queue() => ProcessCluster.RunAsync(output, ShapeOf(3, "--Cluster:Partitions=16"), async cluster =>
     {
         // The clients use the node that is the last to become a primary.
-        NodeId last = PrimaryOrder.Of([.. cluster.Nodes.Select(node => new NodeId(node.Name))])[^1];
+        NodeId last = LeaderOrder.Of([.. cluster.Nodes.Select(node => new NodeId(node.Name))])[^1];
         NodeProcess stays = cluster.Nodes.Single(node => node.Name == last.Name);
         Task changes = ChangeAsync(cluster, stays);
         int[] pushed = new int[4];

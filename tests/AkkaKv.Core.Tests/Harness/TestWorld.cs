@@ -127,7 +127,7 @@ internal sealed class TestWorld : IVirtualWorld
         [.. Ring.OwnersOf(Ring.PartitionOf(StoreKey.Of(key.Bucket, key.Name.Span)))];
 
     /// <summary>The owners of a key in the order in which they try to lead its log.</summary>
-    public NodeId[] CandidatesOf(EntryKey key) => PrimaryOrder.Of(OwnersOf(key));
+    public NodeId[] CandidatesOf(EntryKey key) => LeaderOrder.Of(OwnersOf(key));
 
     public long PageMemoryOf(NodeId node) => _processes[node].Shared<Core.Pages.PageStore>().Sum(static pages => pages.MemoryBytes);
 

@@ -24,7 +24,7 @@ public sealed partial class PagedValueTests(ITestOutputHelper output)
     private readonly RandomSource _random = new(1);
     private TestWorld _world = WorldOf(3);
 
-    private NodeId[] Owners => PrimaryOrder.Of(_world.Ring.OwnersOf(_world.Ring.PartitionOf(Stored)));
+    private NodeId[] Owners => LeaderOrder.Of(_world.Ring.OwnersOf(_world.Ring.PartitionOf(Stored)));
 
     [Theory]
     [InlineData("hset", "field# value", "hset k field# other")]

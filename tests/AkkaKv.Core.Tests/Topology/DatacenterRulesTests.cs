@@ -22,7 +22,7 @@ public sealed class DatacenterRulesTests
         for (int partition = 0; partition < 64; partition++)
         {
             after.OwnersOf(partition).Take(3).ShouldBe(before.OwnersOf(partition).ToArray());
-            PrimaryOrder.Of(after, partition).Select(after.DatacenterOf).ShouldBe(["east", "east", "east", "west", "west"]);
+            LeaderOrder.Of(after, partition).Select(after.DatacenterOf).ShouldBe(["east", "east", "east", "west", "west"]);
         }
     }
 

@@ -16,7 +16,7 @@ namespace AkkaKv.Node.Tests.Node;
 
 public sealed class RunTrafficTests
 {
-    private static readonly NodeId[] Names = PrimaryOrder.Of([new("a"), new("b"), new("c")]);
+    private static readonly NodeId[] Names = LeaderOrder.Of([new("a"), new("b"), new("c")]);
 
     [Fact]
     public async Task A_pipeline_of_128_commands_takes_as_many_frames_as_one_command()

@@ -147,7 +147,7 @@ internal sealed class SimWorld
     public SimNode[] OwnersOf(StoreKey key) => [.. Ring.OwnersOf(Ring.PartitionOf(key)).Select(NodeOf)];
 
     /// <summary>The owners of the key, in the order in which they campaign for its log.</summary>
-    public SimNode[] CandidatesOf(StoreKey key) => [.. PrimaryOrder.Of(Ring, Ring.PartitionOf(key)).Select(NodeOf)];
+    public SimNode[] CandidatesOf(StoreKey key) => [.. LeaderOrder.Of(Ring, Ring.PartitionOf(key)).Select(NodeOf)];
 
     /// <summary>
     /// Runs events until the condition holds, virtual time reaches the deadline, or a promise is broken.

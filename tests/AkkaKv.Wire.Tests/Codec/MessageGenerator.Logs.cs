@@ -63,7 +63,10 @@ internal sealed partial class MessageGenerator
         LogStep[] steps = Some(() => new LogStep(Flip() ? Key() : Register, Flip() ? null : new CommandOperation([Bytes(9), Bytes(30)], Flip())));
         LeaderTask task = Random.Next(14) switch
         {
-            0 => new PipelineTask([.. steps, new(Key(), new WriteOperation(Content(), Vector(), (WriteRequirement)Random.Next(2)))]),
+            0 => new PipelineTask([.. steps, new(Key(), new WriteOperation(Content(), Vector(), (WriteRequirement)Random.Next(2)))])
+            {
+                OriginVersion = Flip() ? (ulong)Random.Next(9) : null,
+            },
             1 => new ExecuteTask(steps, Flip()),
             2 => new HoldTask(id, steps) { Continues = Flip(), IsSpanning = Flip(), OnlyWaits = Flip() },
             3 => new CommitTask(id, steps)

@@ -51,7 +51,7 @@ internal sealed class EvictionActor(EvictionScope scope, GatewayOptions gateway)
     private (string Bucket, long Bytes)[] _caches = [];
 
     // Null until the ring and the reachability are known, and while no bucket evicts.
-    private (RankedPartitions AsPrimary, RankedPartitions[] OfCaches)? _ranks;
+    private (RankedPartitions AsLeader, RankedPartitions[] OfCaches)? _ranks;
     private RingSnapshot? _ring;
     private ReachabilitySnapshot? _reachability;
 
@@ -121,11 +121,11 @@ internal sealed class EvictionActor(EvictionScope scope, GatewayOptions gateway)
         _aboveSizes.Forget();
         if (_ring is not { } ring || _reachability is not { } reachability || !HasWork)
             return;
-        RankedPartitions asPrimary = By(partition => PrimaryOrder.Of(ring, partition));
-        _ranks = (asPrimary, Array.ConvertAll(_caches, cache => Of(StoreKey.BucketOf(cache.Bucket))));
+        RankedPartitions asLeader = By(partition => LeaderOrder.Of(ring, partition));
+        _ranks = (asLeader, Array.ConvertAll(_caches, cache => Of(StoreKey.BucketOf(cache.Bucket))));
 
         RankedPartitions Of(string bucket) => RedisDatabases.TakesCommands(bucket)
-            ? asPrimary
+            ? asLeader
             : By(partition => [.. ring.OwnersOf(partition).Take(gateway.DefaultsOf(bucket).N ?? int.MaxValue)]);
 
         RankedPartitions By(Func<int, NodeId[]> owners) => RankedPartitions.Of(context.Self, gateway.Gateways, ring, reachability, owners);
@@ -162,7 +162,7 @@ internal sealed class EvictionActor(EvictionScope scope, GatewayOptions gateway)
         index.Lag = EvictionLag.None;
 
         // A store that has failed would never show the effect of a delete.
-        if (_ranks is not var (asPrimary, ofCaches) || context.Store.IsReadOnly)
+        if (_ranks is not var (asLeader, ofCaches) || context.Store.IsReadOnly)
             return;
 
         // No live key may leave in the place of an expired one.
@@ -180,7 +180,7 @@ internal sealed class EvictionActor(EvictionScope scope, GatewayOptions gateway)
         }
 
         // The reserve above the node's limit is too small to wait for a rise.
-        bool lagsForSpace = MakeSpace(context, asPrimary), lagsForSize = _aboveSizes.HaveRisenTo(aboveSizes);
+        bool lagsForSpace = MakeSpace(context, asLeader), lagsForSize = _aboveSizes.HaveRisenTo(aboveSizes);
         index.Lag = lagsForSpace ? EvictionLag.Space : lagsForSize ? EvictionLag.Size : EvictionLag.None;
         index.NotifyAfter(reviewBytes, context.Self);
     }

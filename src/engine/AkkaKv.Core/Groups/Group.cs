@@ -48,9 +48,9 @@ internal sealed class GroupMap
         foreach (IGrouping<string, int> same in Enumerable.Range(0, ring.Partitions).GroupBy(at => NameOf(voting, at) + NameOf(Next, at)))
         {
             int first = same.First();
-            NodeId[] voters = PrimaryOrder.Of(voting, first);
+            NodeId[] voters = LeaderOrder.Of(voting, first);
             var name = new LogName(Generation, (ushort)(Token.FirstOf(first, ring.Partitions).Value >> 48));
-            NodeId[] members = [.. voters.Union(Next is null ? [] : PrimaryOrder.Of(Next, first))];
+            NodeId[] members = [.. voters.Union(Next is null ? [] : LeaderOrder.Of(Next, first))];
             all.Add(new Group(new LogAddress(name, voters), members, [.. same]));
             foreach (int partition in same)
                 _byPartition[partition] = all[^1];
@@ -75,5 +75,5 @@ internal sealed class GroupMap
 
     // The lengths keep any two lists of names apart.
     private static string NameOf(RingSnapshot? half, int partition) =>
-        half is null ? "" : string.Concat(PrimaryOrder.Of(half, partition).Select(static node => $"{node.Name.Length}:{node.Name}")) + "/";
+        half is null ? "" : string.Concat(LeaderOrder.Of(half, partition).Select(static node => $"{node.Name.Length}:{node.Name}")) + "/";
 }

@@ -35,7 +35,11 @@ public abstract record StepsTask(LogStep[] Steps) : LeaderTask
 /// The reply has results for the first steps, possibly none. The others have had no effect. If the response has an error, it is that of
 /// the next step. A read with a reply above <see cref="CommandOperation.ReadBytesMax"/> has such an error.
 /// </remarks>
-public sealed record PipelineTask(LogStep[] Steps) : StepsTask(Steps);
+public sealed record PipelineTask(LogStep[] Steps) : StepsTask(Steps)
+{
+    /// <summary>The version of the only key in the origin's complete replica, read after the request began; null for none.</summary>
+    public ulong? OriginVersion { get; init; }
+}
 
 /// <summary>Runs a request on one register of a strong bucket. Its reply is the encoded <see cref="StrongResult"/>.</summary>
 /// <remarks>A wait for a lock counts from the arrival, and must be a part of the request's time.</remarks>

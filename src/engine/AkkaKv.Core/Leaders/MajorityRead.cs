@@ -17,7 +17,8 @@ internal sealed record MajorityMerged(OpenRequest Request, bool IsComplete, bool
 /// <param name="needed">At least a majority, with the own replica.</param>
 internal sealed class MajorityRead(StoreKey key, Address own, Address[] others, int needed, OpenRequest request) : Actor
 {
-    // The others by their places: those that were asked for their objects, those that have ended, and the successes among these.
+    // The others by their places: those that were asked, also for their objects, those that have ended, and the successes among these.
+    private uint _asked;
     private uint _fetching;
     private uint _ended;
     private uint _merged;
@@ -34,8 +35,9 @@ internal sealed class MajorityRead(StoreKey key, Address own, Address[] others, 
     {
         context.StartTimer(TimeLeft(context), new Expired());
         context.Send(own, new ReplicaReadRequest(key, OwnTicket, context.Self) { TakesVersion = true });
-        for (int at = 0; at < others.Length; at++)
-            context.Send(others[at], new ReplicaReadRequest(key, (ulong)at, context.Self) { TakesVersion = true });
+        _ended = _merged = AnsweredByOrigin(context);
+        if (1 + CompleteOthers < needed)
+            AskOthers(context);
         Decide(context);
     }
 
@@ -56,12 +58,32 @@ internal sealed class MajorityRead(StoreKey key, Address own, Address[] others, 
 
     private TimeSpan TimeLeft(IActorContext context) => request.Deadline > context.Now ? request.Deadline - context.Now : TimeSpan.Zero;
 
+    // A voter has read its copy after the request began. It has answered if the own replica has that version.
+    private uint AnsweredByOrigin(IActorContext context) =>
+        request.Request is { IsWitness: true, Task: PipelineTask { OriginVersion: { } version, Steps: [var only] } }
+        && only.Key.Equals(key) && (version == VersionHash.Absent || version == context.Store.VersionOf(key))
+        && Array.FindIndex(others, other => other.Node == request.ReplyTo.Node) is >= 0 and var at
+            ? 1u << at
+            : 0;
+
+    private void AskOthers(IActorContext context)
+    {
+        for (int at = 0; at < others.Length; at++)
+        {
+            if (((_asked | _ended) & (1u << at)) == 0)
+                context.Send(others[at], new ReplicaReadRequest(key, (ulong)at, context.Self) { TakesVersion = true });
+            _asked |= 1u << at;
+        }
+    }
+
     // An owner whose link is cut in one direction counts as reachable, but its copy never comes.
     private void OnOwnRead(IActorContext context, ReplicaReadResponse read)
     {
         _isOwnComplete = read is { Outcome: ReplicaOutcome.Done, Completeness: not Completeness.Refilling };
         if (read.Completeness == Completeness.Refilling)
             context.StartTimer(TimeLeft(context) / 4, new Stalled());
+        if (!_isOwnComplete)
+            AskOthers(context);
         Decide(context);
     }
 

@@ -57,6 +57,7 @@ internal sealed class OriginActor(GatewayOptions options) : Actor
             case OrderedCall call: new SingleOperation(_calls, call, context.Now).Send(context); break;
             case CheckedStrongRequest strong: new RegisterCall(_calls, strong, context.Now).Send(context); break;
             case PlainWriteStored write: new PlainWriteMerge(_calls, write).Send(context); break;
+            case OwnCopyKnown known: known.Then(context, known.Version); break;
             case DraftCall call: _transactions.OnCall(context, call); break;
             case TransactionRequest request: _transactions.OnRequest(context, request); break;
             case TransactionAborted aborted: _transactions.OnAborted(context, aborted.Number); break;

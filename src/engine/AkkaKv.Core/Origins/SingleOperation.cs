@@ -12,7 +12,24 @@ internal sealed class SingleOperation(LeaderCalls calls, OrderedCall request, Ti
 {
     private TimeSpan Deadline => startedAt + request.Plan.Quorum.Timeout;
 
+    // A voter and its leader are a majority of three. So the version of its copy usually spares the leader a round trip.
     public void Send(IActorContext context)
+    {
+        (StoreKey key, NodeId self) = (request.Plan.Key, context.Self.Node);
+        Group group = calls.View.Groups.Of(key);
+        if (!GroupKeys.NeedsMajority(request: null, key) || group.Majority != 2 || !group.Address.Voters.Contains(self)
+            || calls.RouteOf(context, group.Address).Leader == self)
+        {
+            Send(context, ownVersion: null);
+            return;
+        }
+
+        var replica = new Address(self, ActorRole.Replica, (ulong)calls.View.Ring.PartitionOf(key));
+        context.Spawn(ActorRole.Request, new OwnCopyRead(key, replica, context.Self, (then, version) =>
+            Send(then, calls.View.Groups.Of(key).Name == group.Name ? version : null)));
+    }
+
+    private void Send(IActorContext context, ulong? ownVersion)
     {
         Group group = calls.View.Groups.Of(request.Plan.Key);
         bool writes = request.Operation is not CommandOperation { IsRead: true };
@@ -22,7 +39,7 @@ internal sealed class SingleOperation(LeaderCalls calls, OrderedCall request, Ti
             return;
         }
 
-        var task = new PipelineTask([new LogStep(request.Plan.Key, request.Operation)]);
+        var task = new PipelineTask([new LogStep(request.Plan.Key, request.Operation)]) { OriginVersion = ownVersion };
         LeaderCall call = calls.View.CallOf(task, OnEnded, group, request.Plan.Quorum, request.Request.Options, writes, Deadline);
         calls.Begin(context, group.Address, call);
     }

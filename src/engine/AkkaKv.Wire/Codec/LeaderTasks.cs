@@ -54,13 +54,17 @@ internal static class LeaderTasks
     {
         switch (task)
         {
-            case PipelineTask pipeline: Pack(ref writer, Kind.Pipeline, pipeline, ownFlag: false); break;
             case ExecuteTask execute: Pack(ref writer, Kind.Execute, execute, execute.AbortsAtError); break;
             case CommitTask commit: Pack(ref writer, commit); break;
             case InquireTask inquire: Pack(ref writer, Kind.Inquire, inquire.Transaction); break;
             case ForgetTask forget: Pack(ref writer, Kind.Forget, forget.Transaction); break;
             case ReleaseTask release: Pack(ref writer, Kind.Release, release.Transaction); break;
             case RenewTask renew: Pack(ref writer, Kind.Renew, renew.Transaction); break;
+            case PipelineTask pipeline:
+                Pack(ref writer, Kind.Pipeline, pipeline, ownFlag: pipeline.OriginVersion is not null);
+                if (pipeline.OriginVersion is { } version)
+                    writer.Fixed(version);
+                break;
             case HoldTask hold:
                 Pack(ref writer, Kind.Hold, hold, hold.Continues);
                 writer.Flag(hold.IsSpanning);
@@ -165,7 +169,12 @@ internal static class LeaderTasks
         LogStep[] steps = UnpackSteps(ref reader, takesWrites: kind == Kind.Pipeline);
         return kind switch
         {
-            Kind.Pipeline => new PipelineTask(steps) { WithoutContext = isBare, ReplyBytesMax = limit },
+            Kind.Pipeline => new PipelineTask(steps)
+            {
+                WithoutContext = isBare,
+                ReplyBytesMax = limit,
+                OriginVersion = own ? reader.Fixed() : null,
+            },
             Kind.Execute => new ExecuteTask(steps, own) { WithoutContext = isBare, ReplyBytesMax = limit },
             Kind.Hold => new HoldTask(UnpackTransaction(ref reader), steps)
             {

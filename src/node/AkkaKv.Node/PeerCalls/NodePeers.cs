@@ -65,7 +65,7 @@ internal sealed class NodePeers(
     public IEnumerable<string> PreferredPrimariesAmong(IReadOnlyCollection<string> nodes) => newestRing() is not { } ring
         ? []
         : Enumerable.Range(0, ring.Partitions).SelectMany(partition =>
-            PrimaryOrder.Of(ring, partition).Select(static owner => owner.Name).Where(nodes.Contains).Take(1));
+            LeaderOrder.Of(ring, partition).Select(static owner => owner.Name).Where(nodes.Contains).Take(1));
 
     public SplitSide SideOf(IReadOnlyCollection<string> nodes)
     {

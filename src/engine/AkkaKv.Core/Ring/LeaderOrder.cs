@@ -5,7 +5,7 @@ namespace AkkaKv.Core.Ring;
 
 /// <summary>The order in which the owners of a partition try to be its leader.</summary>
 /// <remarks>It depends only on the set of owners. So partitions with the same owners share a leader, and with it their messages.</remarks>
-public static class PrimaryOrder
+public static class LeaderOrder
 {
     /// <summary>The owners of an earlier datacenter come first.</summary>
     public static NodeId[] Of(RingSnapshot ring, int partition) =>
