@@ -90,6 +90,24 @@ internal sealed class RacingCluster
         return booking;
     }
 
+    /// <summary>As MGET of keys in one group. The booking commits only if all accounts have a result.</summary>
+    public Booking AtomicRead(SimNode node, params Account[] accounts)
+    {
+        (Account, StepVerb)[] reads = Array.ConvertAll(accounts, static account => (account, StepVerb.Read));
+        Booking booking = Book(node, reads);
+        RunCommand[] commands = Array.ConvertAll(booking.Steps, static step => new RunCommand(step.Account.Stored, step.Command));
+        var run = new GatewayRunRequest(Bank.Database, commands, RequestOptions.Default, default) { IsAtomic = true };
+        Ask<GatewayRunResponse>(booking, to => run with { ReplyTo = to }, done =>
+        {
+            if (done.Results.Count(static result => result.IsSuccess) < commands.Length)
+                return;
+            foreach ((BookingStep step, KvResult<OperationResult> result) in booking.Steps.Zip(done.Results))
+                step.Take(result.Value.Reply);
+            End(booking, error: null);
+        });
+        return booking;
+    }
+
     public Booking PlainRead(SimNode node, Account account, int r)
     {
         Booking booking = Book(node, (account, StepVerb.Read));

@@ -1,8 +1,10 @@
 using System.Collections;
 using System.Reflection;
+using AkkaKv.Api;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Leaders;
+using AkkaKv.Core.Operations;
 using AkkaKv.Core.Raft;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Replication;
@@ -27,14 +29,20 @@ internal static class LeaderMutants
             () => new ChangesInput(AcknowledgesAtOnce)),
         Of("runs a repeated task again", LogDrills.LoseResponse, ActorRole.Groups, () => ChangesInput.OfRequests(static request =>
             request.First is null ? request : request with { First = null, Id = request.Id with { Origin = request.Id.Origin ^ 1 } })),
+        Of("a read waits for no round", LogDrills.ReadAtDeposedLeader, ActorRole.Groups, () => OfLeaders(ConfirmAllRounds)),
+        Of("an MGET reads key by key", LogDrills.ReadTwoKeysAcrossCommit, ActorRole.Gateway, () => new ReadsKeyByKey()),
+        Of("a write passes a hold", LogDrills.WriteHeldKey, ActorRole.Groups,
+            () => OfLeaders(static leader => ReleaseKeys(leader, HoldStage.Running))),
         Of("confirms holds that have ended", LogDrills.WoundInReadGroup, ActorRole.Groups,
             () => ChangesInput.OfTasks(static task => task is CommitTask commit ? commit with { Continues = false } : task)),
         Of("a read passes the changes of a transaction across groups", LogDrills.ReadBetweenConfirmationAndCommit, ActorRole.Groups,
             IgnoresOtherGroups),
-        Of("a read passes a prepare", LogDrills.ReadPreparedKey, ActorRole.Groups, () => OfLeaders(ReleasePreparedKeys)),
+        Of("a read passes a prepare", LogDrills.ReadPreparedKey, ActorRole.Groups,
+            () => OfLeaders(static leader => ReleaseKeys(leader, HoldStage.Prepared))),
         Of("a new leader reads no slots", LogDrills.ReadPreparedKeyAtNewLeader, ActorRole.Groups,
             () => OfLeaders(static leader => Set(PreparesOf(leader), $"<{nameof(Prepares.IsLoaded)}>k__BackingField", true))),
         Of("a settlement leaves the holds", LogDrills.PrepareAfterSettlement, ActorRole.Groups, SettlesOnlyPrepares),
+        Of("forgets a commit at once", LogDrills.InquireAfterCommit, ActorRole.Groups, ForgetsCommits),
         Of("seals a log with prepares", LogDrills.ChangeMembersDuringPrepare, ActorRole.Groups, () => OfLeaders(ForgetPreparesAtTheEnd)),
         Of("a listing passes a prepare", LogDrills.ListDuringCommit, ActorRole.Groups, () => ChangesInput.OfTasks(HoldsAnotherRange)),
         Of("applies a part without its last entry", LogDrills.KillLeaderBetweenParts, ActorRole.Groups,
@@ -102,6 +110,18 @@ internal static class LeaderMutants
         });
     }
 
+    // An inquiry about a transaction that this node has applied names none.
+    private static Mutation ForgetsCommits()
+    {
+        HashSet<ulong> applied = [];
+        return ChangesInput.OfTasks(task =>
+        {
+            if (task is DecideTask { Commits: true } decision)
+                applied.Add(decision.Transaction);
+            return task is InquireTask inquiry && applied.Contains(inquiry.Transaction) ? new InquireTask(0) : task;
+        });
+    }
+
     private static Message MarksEverything(IActorContext context, Message message)
     {
         if (message is ApplyResponse applied)
@@ -133,10 +153,13 @@ internal static class LeaderMutants
     private static RaftMessage HidesPowerCuts(RaftMessage message) =>
         message is VoteResponse vote ? vote with { Responder = vote.Responder with { IsForgetful = false } } : message;
 
-    private static void ReleasePreparedKeys(Leadership leader)
+    private static void ConfirmAllRounds(Leadership leader) =>
+        Set(Get<Leader>(leader, "_leader"), $"<{nameof(Leader.ConfirmedRound)}>k__BackingField", ulong.MaxValue);
+
+    private static void ReleaseKeys(Leadership leader, HoldStage stage)
     {
         var held = Get<Dictionary<StoreKey, KeyCopy>>(Get<GroupKeys>(leader, "_keys").Holds, "_byKey");
-        foreach (KeyCopy copy in held.Values.Where(static copy => copy.Owner.Stage == HoldStage.Prepared).ToArray())
+        foreach (KeyCopy copy in held.Values.Where(copy => copy.Owner.Stage == stage).ToArray())
             held.Remove(copy.Key);
     }
 
@@ -155,6 +178,29 @@ internal static class LeaderMutants
 
     private static FieldInfo FieldOf(object owner, string name) =>
         owner.GetType().GetField(name, BindingFlags.Instance | BindingFlags.NonPublic) ?? throw new MissingFieldException(name);
+}
+
+/// <summary>A gateway sends one task for each key of an atomic read, and joins the results. It takes one such read at a time.</summary>
+internal sealed class ReadsKeyByKey : Mutation
+{
+    private readonly List<KvResult<OperationResult>> _results = [];
+    private GatewayRunRequest? _run;
+
+    public override Message? In(IActorContext context, Message message)
+    {
+        if (message is GatewayRunRequest { IsAtomic: true } run)
+            _run = run;
+        else if (_run is not null && message is GatewayRunResponse done)
+            _results.Add(done.Results[0]);
+        else
+            return message;
+
+        if (_results.Count < _run.Commands.Length)
+            return _run with { Commands = [_run.Commands[_results.Count]], ReplyTo = context.Self };
+        context.Send(_run.ReplyTo, new GatewayRunResponse([.. _results]));
+        _results.Clear();
+        return null;
+    }
 }
 
 /// <summary>A plain read waits for no entry and no prepare.</summary>

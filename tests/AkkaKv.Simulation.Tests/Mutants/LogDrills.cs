@@ -65,6 +65,42 @@ internal static class LogDrills
         cluster.Succeed(cluster.Command(cluster.Origin, cluster.A, Read));
     }
 
+    /// <summary>The followers elect a leader and take a write, while the old leader hears nothing of its log.</summary>
+    public static void ReadAtDeposedLeader(RacingCluster cluster)
+    {
+        (SimNode old, SimNode follower) = (cluster.LeaderOf(cluster.A), cluster.FollowersOf(cluster.A)[0]);
+        cluster.Network.Loses = (from, to, part) => (from == old.Id || to.Node == old.Id) && part is RaftMessage or LeaderTask;
+
+        // An idle group has no election timer. Only a request without a response begins the election.
+        cluster.Command(follower, cluster.A, Read);
+        cluster.Wait();
+        cluster.Succeed(cluster.Command(follower, cluster.A, Append));
+        Race(cluster, cluster.Command(old, cluster.A, Read), seconds: 0.05);
+    }
+
+    /// <summary>An MGET finds its first key free and its second one held. The holder then commits a write of both.</summary>
+    public static void ReadTwoKeysAcrossCommit(RacingCluster cluster)
+    {
+        Account near = AccountInGroupOfA(cluster);
+        Func<Booking> commit = cluster.Hold(cluster.Origin, [(near, Append)], thenWrites: cluster.A);
+        Booking read = cluster.AtomicRead(cluster.Origin, cluster.A, near);
+        cluster.Pass(seconds: 0.05);
+        cluster.Succeed(commit());
+        cluster.Succeed(read);
+    }
+
+    /// <summary>A command writes a key that a transaction has read. A later command reads the key that the commit will write.</summary>
+    public static void WriteHeldKey(RacingCluster cluster)
+    {
+        Account near = AccountInGroupOfA(cluster);
+        Func<Booking> commit = cluster.Hold(cluster.Origin, [(cluster.A, Read)], thenWrites: near);
+        cluster.Command(cluster.Origin, cluster.A, Append);
+        cluster.Pass(seconds: 0.05);
+        cluster.Command(cluster.Origin, near, Read);
+        cluster.Pass(seconds: 0.05);
+        cluster.Succeed(commit());
+    }
+
     /// <summary>An older transaction ends the hold of a key that a younger one has only read.</summary>
     public static void WoundInReadGroup(RacingCluster cluster)
     {
@@ -120,6 +156,17 @@ internal static class LogDrills
         ReadBoth(cluster);
     }
 
+    /// <summary>One group has applied a commit. The other group misses the decision, and asks for the outcome.</summary>
+    public static void InquireAfterCommit(RacingCluster cluster)
+    {
+        SimNode late = cluster.LeaderOf(cluster.B);
+        cluster.Network.Loses = (_, to, part) => to.Node == late.Id && part is DecideTask;
+        cluster.Commit(cluster.Origin, (cluster.A, Append), (cluster.B, Append));
+        cluster.Pass(seconds: 1);
+        cluster.Network.Loses = null;
+        ReadBoth(cluster);
+    }
+
     public static void ChangeMembersDuringPrepare(RacingCluster cluster)
     {
         CommitWithoutDecision(cluster);
@@ -151,7 +198,7 @@ internal static class LogDrills
     public static void KillLeaderBetweenParts(RacingCluster cluster)
     {
         (SimNode leader, SimNode follower) = (cluster.LeaderOf(cluster.A), cluster.FollowersOf(cluster.A)[0]);
-        Account near = RacingCluster.Accounts(index: 2).First(other => cluster.GroupOf(other).Name == cluster.GroupOf(cluster.A).Name);
+        Account near = AccountInGroupOfA(cluster);
         cluster.Hold(leader, [(cluster.A, Append), (near, Append)])();
         cluster.Pass(seconds: 0.05);
         cluster.Kill(leader);
@@ -214,6 +261,9 @@ internal static class LogDrills
         cluster.Commit(cluster.Origin, (cluster.A, Append), (cluster.B, Append));
         cluster.Pass(seconds: 0.1);
     }
+
+    private static Account AccountInGroupOfA(RacingCluster cluster) =>
+        RacingCluster.Accounts(index: 2).First(other => cluster.GroupOf(other).Name == cluster.GroupOf(cluster.A).Name);
 
     private static void ReadBoth(RacingCluster cluster) => cluster.Commit(cluster.Origin, (cluster.A, Read), (cluster.B, Read));
 
