@@ -53,6 +53,8 @@ public sealed class MajorityReadTests
         PutOnlyAt(followers[hasLost ? 1 : 0]);
         if (hasLost)
             World.Post(ReplicaAt(followers[0]), new CompletenessChanged(Completeness.Refilling));
+        else
+            World.Loses = (from, _, message) => from.Node == followers[1] && message is ReplicaReadResponse;
 
         Increment(followers[0]).ShouldBe("42");
     }
