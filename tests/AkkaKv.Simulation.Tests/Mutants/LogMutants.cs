@@ -34,7 +34,7 @@ internal sealed record LogMutant(string Name, LogPromise Breaks, ulong Seed, Log
 
 internal static class LogMutants
 {
-    public static LogMutant[] All => [.. OfElections, .. OfReplication, .. OfLostDisks, .. OfRequests, .. OfSeals];
+    public static LogMutant[] All => [.. OfElections, .. OfReplication, .. OfLostDisks, .. OfRequests, .. OfSeals, .. LogLossMutants.All];
 
     private static LogMutant[] OfElections =>
     [

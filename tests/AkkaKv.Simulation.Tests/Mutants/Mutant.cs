@@ -143,6 +143,7 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
             () => new LeavesWhatIsToBeCleared()),
         OfChange("continues without a member", Barrier, ActorRole.Topology, () => new TakesEveryAnswerForDone()),
         .. ResizeMutants.All,
+        .. GenerationMutants.All,
         OfUpgrade("ignores older members", FormatChecker.Allowed, () => new IgnoresOlderMembers()),
         OfUpgrade("activates a level before all have stored it", FormatChecker.Stored, () => new ActivatesBeforeAllHaveStored()),
         new(
