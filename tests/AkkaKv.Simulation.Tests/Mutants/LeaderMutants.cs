@@ -16,7 +16,7 @@ using AkkaKv.Storage.Log;
 namespace AkkaKv.Simulation.Tests.Mutants;
 
 /// <summary>Each breaks one rule of docs/internals/log-requests.md.</summary>
-internal static class LeaderMutants
+internal static partial class LeaderMutants
 {
     public const string Prefix = "leaders: ";
 
@@ -27,6 +27,7 @@ internal static class LeaderMutants
         Of("reaps before the applied mark", LogDrills.ApplyAfterReaping, ActorRole.Groups, () => new ChangesInput(MarksEverything)),
         Of("a plain write does not tell the leader", LogDrills.ReadAfterPlainWriteThatMissedTheLeader, ActorRole.Origin,
             () => new ChangesInput(AcknowledgesAtOnce)),
+        .. BesidePlainWrites,
         Of("runs a repeated task again", LogDrills.LoseResponse, ActorRole.Groups, () => ChangesInput.OfRequests(static request =>
             request.First is null ? request : request with { First = null, Id = request.Id with { Origin = request.Id.Origin ^ 1 } })),
         Of("a read waits for no round", LogDrills.ReadAtDeposedLeader, ActorRole.Groups, () => OfLeaders(ConfirmAllRounds)),
