@@ -1,6 +1,8 @@
 using AkkaKv.Api;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
+using AkkaKv.Core.Purging;
+using AkkaKv.Core.Raft;
 using AkkaKv.Core.Tests.Harness;
 using AkkaKv.Core.Tests.Origins;
 
@@ -15,6 +17,28 @@ public sealed class FullMemberTests
     private NodeId Leader => _cluster.LeaderOf("k");
 
     private NodeId[] Followers => [.. World.Nodes.Except([Leader])];
+
+    [Fact]
+    public void A_spared_follower_gets_no_deleted_value_after_a_purge()
+    {
+        NodeId spared = Followers[0];
+        Fill(spared);
+        World.RunAll(Leader, "set ann SECRET").ShouldBe(["OK"]);
+        World.RunAll(Leader, "del ann").ShouldBe(["1"]);
+        World.Advance(TimeSpan.FromSeconds(2));
+        foreach (NodeId node in World.Nodes)
+            World.Wait<PurgeResponse>(World.Ask(new Address(node, ActorRole.Groups, 0), static to => new PurgeEntriesRequest(to)));
+        World.Trace.Clear();
+
+        World.Stores[spared].IsFull = false;
+        World.RunAll(Leader, "set later 1").ShouldBe(["OK"]);
+        World.Advance(TimeSpan.FromSeconds(5));
+
+        World.Trace.Where(sent => sent.To.Node == spared).SelectMany(sent => OrderWorld.RaftMessagesOf(sent.Message))
+            .OfType<AppendRequest>().SelectMany(append => append.Entries)
+            .Any(entry => entry.Body.Span.IndexOf("SECRET"u8) >= 0).ShouldBeFalse();
+        World.Stores[spared].Object(StoreKey.Of("db0", "later"u8)).IsEmpty.ShouldBeFalse();
+    }
 
     [Fact]
     public void Full_followers_make_the_leader_refuse_new_data_but_no_delete_and_no_renewal()

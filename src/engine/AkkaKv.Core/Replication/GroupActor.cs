@@ -113,6 +113,10 @@ internal sealed class GroupActor(
             return;
         _purger = purge.ReplyTo;
         store.Purge();
+
+        // A lagging member would get these entries from its leader's memory, and store them after its own purge.
+        foreach (HostedMember member in _members.All)
+            member.Raft.Log.Trim(member.Raft.Log.Applied.Last.Index, cachedBytesMax: 0);
     }
 
     private void OnDrain(IActorContext context, GatewayDrainRequest drain)
