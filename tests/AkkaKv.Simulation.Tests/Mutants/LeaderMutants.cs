@@ -28,6 +28,7 @@ internal static partial class LeaderMutants
         Of("a plain write does not tell the leader", LogDrills.ReadAfterPlainWriteThatMissedTheLeader, ActorRole.Origin,
             () => new ChangesInput(AcknowledgesAtOnce)),
         .. BesidePlainWrites,
+        .. AcrossLeaders,
         Of("runs a repeated task again", LogDrills.LoseResponse, ActorRole.Groups, () => ChangesInput.OfRequests(static request =>
             request.First is null ? request : request with { First = null, Id = request.Id with { Origin = request.Id.Origin ^ 1 } })),
         Of("a read waits for no round", LogDrills.ReadAtDeposedLeader, ActorRole.Groups, () => OfLeaders(ConfirmAllRounds)),

@@ -197,7 +197,6 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
         .. PipelineMutants.All,
         .. LeaderMutants.All,
         .. StrongMutants.All,
-        .. SuccessionMutants.All,
     ];
 
     /// <summary>Whether clients update structured values in the seeds that search for it.</summary>

@@ -1,4 +1,3 @@
-using System.Reflection;
 using AkkaKv.Core.Groups;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Leaders;
@@ -10,28 +9,28 @@ using AkkaKv.Simulation.World;
 
 namespace AkkaKv.Simulation.Tests.Mutants;
 
-/// <summary>Each breaks a rule of docs/internals/log-requests.md about earlier leaders, earlier logs or full members.</summary>
-internal static class SuccessionMutants
+// The rules about earlier leaders, earlier logs and full members.
+internal static partial class LeaderMutants
 {
-    public static Mutant[] All =>
+    private static Mutant[] AcrossLeaders =>
     [
-        Of("a new leader reads no time marks", SuccessionDrills.StaysGone, SuccessionDrills.ReadExpiredValueUnderSlowerClock,
+        Checked("a new leader reads no time marks", SuccessionDrills.StaysGone, SuccessionDrills.ReadExpiredValueUnderSlowerClock,
             static () => OfLeaders(static leader => Get<List<int>>(Get<GroupKeys>(leader, "_keys").Clock, "_unread").Clear())),
-        Of("a new leader measures a lease by the wall clock", StrongChecker.Exclusive, SuccessionDrills.AcquireUnderFasterClock,
+        Checked("a new leader measures a lease by the wall clock", StrongChecker.Exclusive, SuccessionDrills.AcquireUnderFasterClock,
             static () => new ChangesInput(DatesLeasesByWallClock)),
-        Of("a new leader begins a lease again", StrongWorkload.Expires, SuccessionDrills.AcquireUnderFasterClock,
+        Checked("a new leader begins a lease again", StrongWorkload.Expires, SuccessionDrills.AcquireUnderFasterClock,
             ChangesInput.Dropping<LeasesStored>),
-        Of("aborts on an error without confirming the holds", TransactionChecker.Serial, SuccessionDrills.MeetWrongTypeAtDeposedLeader,
+        Checked("aborts on an error without confirming the holds", TransactionChecker.Serial, SuccessionDrills.MeetWrongTypeAtDeposedLeader,
             static () => new ConfirmsOwnAborts(), ActorRole.Origin),
-        Of("keeps the prepares of a log without a seal", SuccessionDrills.Refounded, SuccessionDrills.RefoundDuringPrepare,
+        Checked("keeps the prepares of a log without a seal", SuccessionDrills.Refounded, SuccessionDrills.RefoundDuringPrepare,
             static () => OfLeaders(AdoptPreparesOfJointLog)),
-        Of("takes new data for full followers", SuccessionDrills.DeletesPass, SuccessionDrills.FillBothFollowers,
+        Checked("takes new data for full followers", SuccessionDrills.DeletesPass, SuccessionDrills.FillBothFollowers,
             static () => new ChangesInput(HidesFullStores)),
     ];
 
-    private static Mutant Of(
+    private static Mutant Checked(
         string name, string promise, Func<WorldSeams, Violation?> drill, Func<Mutation> make, ActorRole role = ActorRole.Groups) =>
-        new(LeaderMutants.Prefix + name, promise, Mutant.Changing(role, make)) { Drill = drill };
+        new(Prefix + name, promise, Mutant.Changing(role, make)) { Drill = drill };
 
     private static Message? DatesLeasesByWallClock(IActorContext context, Message message)
     {
@@ -53,17 +52,6 @@ internal static class SuccessionMutants
     private static Message HidesFullStores(IActorContext context, Message message) => message is RaftEnvelopes batch
         ? batch with { Envelopes = Array.ConvertAll(batch.Envelopes, static one => one with { IsFull = false }) }
         : message;
-
-    private static ChangesInput OfLeaders(Action<Leadership> change) => new((context, message) =>
-    {
-        Get<List<Leadership>>(context.Shared.Find<Leaderships>()!, "_all").ForEach(change);
-        return message;
-    });
-
-    private static T Get<T>(object owner, string field) => (T)FieldOf(owner, field).GetValue(owner)!;
-
-    private static FieldInfo FieldOf(object owner, string name) =>
-        owner.GetType().GetField(name, BindingFlags.Instance | BindingFlags.NonPublic) ?? throw new MissingFieldException(name);
 
     /// <summary>An origin answers the confirmations of an abort itself, before any leader can.</summary>
     private sealed class ConfirmsOwnAborts : Mutation
