@@ -2,7 +2,8 @@
 """Measures the ordered requests of two builds in turns, and plain ones for comparison. Build both servers and the client's benchmarks.
 
 Commands come from redis-benchmark, as in transactions.py. The other requests come from the .NET client over HTTP, with 48 callers.
-Each figure is the median of the rounds. The processor time is that of all servers.
+BullMQ runs as in jobs.py, with 16 jobs in flight, and needs its NODE_PATH. Each figure is the median of the rounds.
+The processor time is that of all servers.
 """
 
 import argparse
@@ -13,6 +14,7 @@ import sys
 import time
 from collections.abc import Callable
 
+import jobs
 import transactions
 from servers import BUILT_SERVER, ROOT, Cluster, Redis, print_head, print_row, scratch_directory
 
@@ -30,6 +32,7 @@ COMMANDS = {
 }
 OPERATIONS = ["put", "http-get", "replace", "strong-get", "strong-put", "strong-put-new", "transact-2-buckets"]
 PUSHED = 1000
+JOBS_PER_SECOND = 1000
 
 # Runs for about so many seconds, and returns the requests a second and the microseconds of processor time for each.
 Load = Callable[[float], tuple[float, float]]
@@ -60,6 +63,22 @@ def operation_load(cluster: Cluster, client: ClientProcess, name: str) -> Load:
     return run
 
 
+def job_load(cluster: Cluster) -> Load:
+    def run(seconds: float) -> tuple[float, float]:
+        count = int(JOBS_PER_SECOND * seconds)
+        spent = -transactions.processor_seconds(cluster.resp.processes[0].pid)
+        rate = jobs.rate(cluster.resp, count, concurrency=16)
+        return rate, 1e6 * (spent + transactions.processor_seconds(cluster.resp.processes[0].pid)) / count
+
+    return run
+
+
+def load_of(cluster: Cluster, client: ClientProcess, name: str) -> Load:
+    if name in COMMANDS:
+        return command_load(cluster, name)
+    return operation_load(cluster, client, name) if name in OPERATIONS else job_load(cluster)
+
+
 def compare_loads(name: str, ours: Load, base: Load, options: argparse.Namespace) -> None:
     for load in (ours, base):
         until = time.monotonic() + options.warm_up
@@ -71,7 +90,7 @@ def compare_loads(name: str, ours: Load, base: Load, options: argparse.Namespace
 
 
 def main() -> None:
-    names = [*COMMANDS, *OPERATIONS]
+    names = [*COMMANDS, "bullmq", *OPERATIONS]
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--server", default=BUILT_SERVER, help="two published builds warm up sooner than two that are only built")
     parser.add_argument("--base", required=True, help="the server of the other build")
@@ -90,8 +109,7 @@ def main() -> None:
                    for one in clusters]
         print_head("Request", "Requests/s", "Base requests/s", "÷ base", "µs of processor each", "Base µs of processor each")
         for name in options.only:
-            ours, base = (command_load(cluster, name) if name in COMMANDS else operation_load(cluster, client, name)
-                          for cluster, client in zip(clusters, clients, strict=True))
+            ours, base = (load_of(cluster, client, name) for cluster, client in zip(clusters, clients, strict=True))
             compare_loads(name, ours, base, options)
 
 
