@@ -122,6 +122,22 @@ public sealed class HistoryTests(ClusterFixture cluster) : IDisposable
     }
 
     [Fact]
+    public async Task A_watch_that_has_caught_up_has_each_acknowledged_ordered_write()
+    {
+        IBucket<int> bucket = cluster.Client.Bucket<int>($"strong:{_name}");
+        await ConfigureAsync(bucket.Name, Hour);
+        (_, WatchQuery query) = await CatchUpAsync(cluster.Client, new WatchQuery(bucket.Name));
+        for (int round = 0; round < 20; round++)
+        {
+            await bucket.PutAsync($"k{round}", round);
+
+            (List<KeyEvent> events, query) = await CatchUpAsync(cluster.Client, query);
+
+            events.Select(static one => one.Key!.NameText).ShouldContain($"k{round}");
+        }
+    }
+
+    [Fact]
     public async Task A_watch_of_a_prefix_learns_of_its_deleted_keys_and_sees_no_other_name()
     {
         IBucket<int> bucket = cluster.Client.Bucket<int>($"strong:{_name}");

@@ -3,6 +3,7 @@ using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Membership;
+using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Topology;
 using AkkaKv.Core.Watching;
@@ -37,7 +38,8 @@ public sealed class HistoryActor(WatchOptions options, GatewayOptions gateway) :
             case WatchWaitEnded ended: OnAbandoned(context, ended); break;
             case PollEnded ended: OnEnded(ended); break;
             case GatewayGetRequest get: ReadCommitted(context, get); break;
-            case LogPartRequest request: ReadLog(context, request); break;
+            case LogPartRequest request: OnAsked(context, request); break;
+            case TailPassed { Request: LogPartRequest request } passed: ReadLog(context, request, passed.IsLate); break;
             case StoreLogResponse done: OnLogRead(context, done); break;
             case RingChanged changed: OnRing(context, changed.Ring); break;
             case ConfigurationResponse known: _view.ClusterId = known.Configuration.ClusterId; break;
@@ -96,9 +98,18 @@ public sealed class HistoryActor(WatchOptions options, GatewayOptions gateway) :
         context.Spawn(ActorRole.Request, new CommittedRead(plan, _view, responsive: 0) { Asked = get.Options });
     }
 
-    private void ReadLog(IActorContext context, LogPartRequest request)
+    // An acknowledged ordered write may be only in the tail of its Raft log. A member that cannot apply that counts as missing.
+    private void OnAsked(IActorContext context, LogPartRequest request)
     {
-        if (_logReads.Count == LogReadsMax || _view.Ring is null || _view.Ring.Revision > request.Revision)
+        if (context.Shared.Find<LogTails>()?.MayChange(key: null) is true)
+            context.Send(context.Self with { Role = ActorRole.Groups }, new TailWaitRequest(request, Key: null, context.Self));
+        else
+            ReadLog(context, request, isLate: false);
+    }
+
+    private void ReadLog(IActorContext context, LogPartRequest request, bool isLate)
+    {
+        if (isLate || _logReads.Count == LogReadsMax || _view.Ring is null || _view.Ring.Revision > request.Revision)
         {
             context.Send(request.ReplyTo, new LogPartResponse(request.Ticket, Part: null));
             return;

@@ -37,7 +37,8 @@ internal sealed class ApplyActor(LogTails tails, OwnMembers members) : Actor
         context.Store.Prefetch<KeyWrite>(CollectionsMarshal.AsSpan(request.Writes), static write => write.Key);
         foreach ((StoreKey key, ReadOnlyMemory<byte> stored, ulong includes) in request.Writes)
         {
-            var change = new LoggedChange(key, stored, includes, batch);
+            SyncNeed sync = ring?.Buckets.RetentionOf(key) is null ? SyncNeed.Later : SyncNeed.Default;
+            var change = new LoggedChange(key, stored, includes, batch) { Sync = sync };
             if (ring is null)
                 change.End(context, ReplicaOutcome.Busy);
             else if (ring.Buckets.IsRetired(key))

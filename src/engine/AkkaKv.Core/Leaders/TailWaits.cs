@@ -86,7 +86,8 @@ internal sealed class TailWaits(LogTails tails)
     private List<(ILogTail Tail, long Index)> EntriesOf(TailWaitRequest wait)
     {
         List<(ILogTail, long)> entries = [];
-        foreach (ILogTail tail in tails.Of((int)wait.Replica.Number))
+        IEnumerable<ILogTail> asked = wait.Replica.Role == ActorRole.History ? tails.All : tails.Of((int)wait.Replica.Number);
+        foreach (ILogTail tail in asked)
         {
             if (tail.LastIndexOf(wait.Key) is > 0 and var index)
                 entries.Add((tail, index));

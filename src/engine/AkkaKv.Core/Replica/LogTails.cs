@@ -18,6 +18,7 @@ internal interface ILogTail
 
 /// <summary>A replica has a read whose key its logs may be about to change. It gets a <see cref="TailPassed"/>.</summary>
 /// <param name="Key">Null for any key.</param>
+/// <param name="Replica">Or the node's history, which waits for the logs of all partitions.</param>
 internal sealed record TailWaitRequest(Message Request, StoreKey? Key, Address Replica) : Message;
 
 /// <summary>A request has waited for the entries that its replica lacked at its arrival.</summary>
@@ -51,6 +52,9 @@ internal sealed class LogTails(int partitions, bool hasLogs)
     /// <summary>The node has not read the tails of its logs yet. So any key may be about to change.</summary>
     public bool IsLoading { get => _isLoading; set => _isLoading = value; }
 
+    /// <summary>Only for the event loop of the logs.</summary>
+    public List<ILogTail> All { get; } = [];
+
     public ILogTail[] Of(int partition) => Volatile.Read(ref _byPartition[partition]) ?? [];
 
     /// <summary>False when no tail and no undecided prepare has the key. True may be wrong.</summary>
@@ -63,12 +67,14 @@ internal sealed class LogTails(int partitions, bool hasLogs)
 
     public void Add(ILogTail tail, int[] partitions)
     {
+        All.Add(tail);
         foreach (int partition in partitions)
             Volatile.Write(ref _byPartition[partition], [.. Of(partition), tail]);
     }
 
     public void Remove(ILogTail tail, int[] partitions)
     {
+        All.Remove(tail);
         foreach (int partition in partitions)
             Volatile.Write(ref _byPartition[partition], Array.FindAll(Of(partition), other => other != tail));
     }

@@ -23,6 +23,9 @@ internal interface ILoggedChanges
 /// <param name="Includes">The version of an object without pages that this one includes.</param>
 internal sealed record LoggedChange(StoreKey Key, ReadOnlyMemory<byte> Object, ulong Includes, ILoggedChanges Round) : Message
 {
+    /// <summary>A history names only synced records, so the changes of its bucket do not leave their sync for later.</summary>
+    public SyncNeed Sync { get; init; }
+
     /// <summary>It edits a string that the replica has replaced, and waits for a fetch of the result from another owner.</summary>
     public bool LacksBase { get; internal set; }
 
@@ -33,7 +36,7 @@ internal sealed record LoggedChange(StoreKey Key, ReadOnlyMemory<byte> Object, u
 internal sealed record LeasesStored(StoreKey Key, ValueContent Register) : Message;
 
 /// <summary>A replica as the state of its logs: it merges their entries, and lets reads and reaping wait for them.</summary>
-/// <remarks>These writes wait for no sync, because the log repeats them after a crash. They may use the store's reserve.</remarks>
+/// <remarks>These writes need no sync, because the log repeats them after a crash. They may use the store's reserve.</remarks>
 internal sealed class LoggedWrites(StagedRecords<SiblingSet, ReplicaChange> records, UnreadWrites unread, ReplicaPages pages)
 {
     // Null on a node without logs.
@@ -103,7 +106,7 @@ internal sealed class LoggedWrites(StagedRecords<SiblingSet, ReplicaChange> reco
             return false;
         ulong ticket = records.Unread!.Add(logged, life.State.Version);
         context.SendToStore(
-            new StoreWriteRequest(key, logged.Object, ticket, context.Self) { FreesSpace = true, Life = life, Sync = SyncNeed.Later });
+            new StoreWriteRequest(key, logged.Object, ticket, context.Self) { FreesSpace = true, Life = life, Sync = logged.Sync });
         return true;
     }
 

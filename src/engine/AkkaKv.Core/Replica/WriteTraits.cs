@@ -18,7 +18,7 @@ internal readonly record struct WriteTraits(
             || !SpaceRules.NeedsSpace(key, before, write.Record, examinesEntries: write.Record.HasPaths && !context.Store.HasRoomFor(0));
         bool isCopy = write.Changes[0] is not ReplicaChange.Put;
         RecordLife life = (write.Changes[0] as ReplicaChange.Expire)?.Life ?? LifeOf(key, write.Record);
-        SyncNeed sync = write.Changes[0] is ReplicaChange.Merge { Logged: not null } ? SyncNeed.Later : SyncNeed.Default;
+        SyncNeed sync = (write.Changes[0] as ReplicaChange.Merge)?.Logged?.Sync ?? SyncNeed.Default;
         return new WriteTraits(frees, isCopy, life with { State = IndexStates.Of(key, write.Record) }, sync);
     }
 
