@@ -22,6 +22,34 @@ public sealed class DamagedRecordTests
     private TestStore Damaged => _world.Stores[_owners[0]];
 
     [Fact]
+    public void The_record_is_not_healed_from_an_owner_that_has_given_up_waiting_for_its_log()
+    {
+        TestWorld world = OrderWorld.Of(nodes: 3);
+        NodeId[] owners = world.OwnersOf(Key);
+        TestStore store = world.Stores[owners[0]];
+        Address ReplicaOn(int owner) => new(owners[owner], ActorRole.Replica, (ulong)world.Ring.PartitionOf(Stored));
+        world.Put(owners[0], Key, "old", options: All);
+        CausalContext? context = world.Get(owners[0], Key, All).Value.Context;
+        world.Loses = (_, to, message) => message is ReplicaMergeRequest && to.Node != owners[0];
+        world.Put(owners[0], Key, "new", context, new RequestOptions(W: 1));
+        (ReadOnlyMemory<byte> inTail, Message? waiting) = (store.Object(Stored), null);
+        world.Loses = (_, to, message) => message is ReplicaMergeRequest
+            || (message is ReplicaReadRequest && to.Node == owners[1] && (waiting = message) is not null);
+        store.Damage(Stored);
+        world.Post(ReplicaOn(0), new StoreRecordDamaged(Stored, StoreSpace.Objects));
+        world.Advance(LogTails.Patience);
+
+        world.Post(ReplicaOn(1), new TailPassed(waiting.ShouldNotBeNull(), IsLate: true));
+        world.Run();
+
+        store.IsDamaged(Stored).ShouldBeTrue();
+        world.Loses = static (_, _, _) => false;
+        world.Post(ReplicaOn(1), new ReplicaMergeRequest(Stored, inTail, 0, new Address(owners[1], ActorRole.Request, 12345)));
+        world.Advance(TimeSpan.FromSeconds(60));
+        store.Object(Stored).ToArray().ShouldBe(inTail.ToArray());
+    }
+
+    [Fact]
     public void A_read_is_served_by_other_owners_and_heals_the_record()
     {
         _world.Put(_owners[0], Key, "milk", options: All);

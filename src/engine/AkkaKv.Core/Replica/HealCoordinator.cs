@@ -32,6 +32,11 @@ public sealed class HealCoordinator(StoreKey key, Address[] others, RingSnapshot
     private readonly List<(NodeId, ObjectHead)> _paged = [];
     private SiblingSet _merged = SiblingSet.Empty;
     private int _answers;
+    private TimeSpan _beganAt;
+
+    // These replicas have given up waiting for their logs, so the write may be only in their tails.
+    private bool _isOwnLate;
+    private bool _isOtherLate;
 
     public override void Start(IActorContext context)
     {
@@ -44,6 +49,7 @@ public sealed class HealCoordinator(StoreKey key, Address[] others, RingSnapshot
 
         for (int i = 0; i < others.Length; i++)
             context.Send(others[i], new ReplicaReadRequest(key, (ulong)i, context.Self, ring.Epoch));
+        _beganAt = context.Now;
         context.StartTimer(timeout, new HealTimeout());
     }
 
@@ -76,6 +82,11 @@ public sealed class HealCoordinator(StoreKey key, Address[] others, RingSnapshot
                 hasFailed |= PageStore.Of(context).TryRead(context, key) is not null; // The fault has passed, as the next attempt finds.
         }
 
+        if (done.Completeness == Completeness.Doubtful && context.Now - _beganAt >= LogTails.Patience)
+            (others[done.Ticket] == replyTo ? ref _isOwnLate : ref _isOtherLate) = true;
+
+        // If the own log waits for this heal too, two nodes could wait for each other for ever.
+        hasFailed |= _answers == others.Length && _isOtherLate && !_isOwnLate;
         if (hasFailed || _answers == others.Length)
             End(context, hasFailed ? null : _merged);
     }
