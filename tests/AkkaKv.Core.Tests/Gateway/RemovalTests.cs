@@ -5,6 +5,7 @@ using AkkaKv.Core.Coordination;
 using AkkaKv.Core.Gateway;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Leaders;
+using AkkaKv.Core.Raft;
 using AkkaKv.Core.Replica;
 using AkkaKv.Core.Ring;
 using AkkaKv.Core.Tests.Harness;
@@ -64,6 +65,39 @@ public sealed class RemovalTests
         network.Release();
 
         pops.Select(ResultsOf).ToArray().ShouldBe(["[[3]]", "[[2]]"], ignoreOrder: true);
+    }
+
+    [Fact]
+    public void A_plain_delete_removes_an_ordered_value_that_its_owner_has_not_applied()
+    {
+        NodeId[] owners = _world.CandidatesOf(Plain);
+        TestPrograms network = DelayCommitsTo(owners[1]);
+        _world.Wait<PutResponse>(_world.StartPut(owners[0], Plain, "v", options: new(W: 3) { Order = WriteOrder.Replace }))
+            .Result.Error.ShouldBeNull();
+
+        ulong delete = Delete(owners[1], Plain, context: null);
+        Resume(network);
+
+        _world.Wait<PutResponse>(delete).Result.Error.ShouldBeNull();
+        _world.Heal(Plain).ShouldBeEmpty();
+    }
+
+    [Fact]
+    public void A_plain_update_sees_an_ordered_one_that_its_owner_has_not_applied()
+    {
+        EntryKey key = Enumerable.Range(0, 100).Select(at => EntryKey.FromText("b", $"k{at}"))
+            .First(one => _world.OwnersOf(one)[0] != _world.CandidatesOf(one)[0]);
+        NodeId first = _world.OwnersOf(key)[0];
+        TestPrograms network = DelayCommitsTo(first);
+        ResultsOf(Increment(new(W: 3) { Order = WriteOrder.IfUnchanged })).ShouldBe("[1]");
+
+        ulong second = Increment(RequestOptions.Default);
+        Resume(network);
+
+        ResultsOf(second).ShouldBe("[2]");
+
+        ulong Increment(RequestOptions options) => _world.Ask(first, to => new GatewayPutRequest(
+            key, new("""[{"op":"increment","path":"/n"}]"""u8.ToArray(), ContentTypes.Update), options, to));
     }
 
     [Fact]
@@ -230,6 +264,16 @@ public sealed class RemovalTests
         }
 
         string Execute(string lines) => new TestTransaction(_world, _world.Nodes[0], "strong:db16", ++number).Execute(lines.Split(';'));
+    }
+
+    private TestPrograms DelayCommitsTo(NodeId node) =>
+        new(_world) { Delays = (_, to, sent) => to.Node == node && !IsAppend(sent) && RaftMessagesOf(sent).Any(one => one is Heartbeat) };
+
+    private void Resume(TestPrograms network)
+    {
+        _world.Advance(TimeSpan.FromMilliseconds(10));
+        network.Delays = (_, _, _) => false;
+        network.Release();
     }
 
     private void Prolong(NodeId node) => ResultsOf(Send(node, """[{"op":"expire","path":"","ttl":"30m"}]""", _world.Get(node, Plain).Value.Context));

@@ -76,6 +76,26 @@ public sealed class LeaderTests
     }
 
     [Fact]
+    public void A_follower_that_has_long_lost_its_leader_delays_no_scan_and_no_plain_write()
+    {
+        (NodeId leader, NodeId cut) = (Leader, Followers[0]);
+        World.Loses = (_, to, message) => to.Node == cut && RaftMessagesOf(message).Any(one => one is Heartbeat);
+        World.RunAll(leader, "set k 1").ShouldBe(["OK"]);
+        World.Loses = (from, to, _) => (from.Node, to.Node) == (leader, cut) || (from.Node, to.Node) == (cut, leader);
+        World.Disconnect(leader, cut);
+        World.Advance(TimeSpan.FromSeconds(3));
+        ulong first = Core.Ring.Token.FirstOf(World.Ring.PartitionOf(Stored), World.Ring.Partitions).Value;
+        var content = new ValueContent("2"u8.ToArray(), null, WrittenAtMillis: 1);
+
+        ulong scan = World.Ask(ReplicaAt(cut), to => new ReplicaScanRequest("db0", first, 0, to, World.Ring.Epoch));
+        ulong put = World.Ask(ReplicaAt(cut), to => new ReplicaPutRequest(Stored, VersionVector.Empty, content, true, 0, to));
+        World.Advance(TimeSpan.FromMilliseconds(100));
+
+        World.Reply<ReplicaScanResponse>(scan).ShouldNotBeNull();
+        World.Reply<ReplicaPutResponse>(put).ShouldNotBeNull();
+    }
+
+    [Fact]
     public void A_replica_that_never_learns_the_fate_of_an_entry_answers_as_doubtful()
     {
         World.Loses = (from, to, message) => from.Node != to.Node && !RaftMessagesOf(message).Any(one => one is AppendRequest);

@@ -98,7 +98,7 @@ public sealed class HistoryActor(WatchOptions options, GatewayOptions gateway) :
         context.Spawn(ActorRole.Request, new CommittedRead(plan, _view, responsive: 0) { Asked = get.Options });
     }
 
-    // An acknowledged ordered write may be only in the tail of its Raft log. A member that cannot apply that counts as missing.
+    // An acknowledged ordered write may be only in the tail of its Raft log. A member that is too slow counts as missing.
     private void OnAsked(IActorContext context, LogPartRequest request)
     {
         if (context.Shared.Find<LogTails>()?.MayChange(key: null) is true)

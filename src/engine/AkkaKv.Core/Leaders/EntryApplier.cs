@@ -45,6 +45,9 @@ internal sealed class EntryApplier(Group group, Leaderships node) : ILogTail
     // The last entry that this member has missed at first. Its clients may have had their replies long ago.
     private long _lastLate;
 
+    // When the tail has last got or lost an entry.
+    private TimeSpan _movedAt;
+
     // The last entry of the round, and its unfinished writes, among them the refused ones. Both are 0 between rounds.
     private long _roundEnd;
     private int _open;
@@ -101,9 +104,9 @@ internal sealed class EntryApplier(Group group, Leaderships node) : ILogTail
         node.Waits.OnRemoved(context, this);
     }
 
-    public long LastIndexOf(StoreKey? key)
+    public long LastIndexOf(StoreKey? key, TimeSpan since)
     {
-        for (int at = _tail.Count - 1; at >= 0; at--)
+        for (int at = HasStalled(since) ? -1 : _tail.Count - 1; at >= 0; at--)
         {
             foreach (ref readonly KeyWrite write in _tail[at].Body.Writes.AsSpan())
             {
@@ -112,10 +115,11 @@ internal sealed class EntryApplier(Group group, Leaderships node) : ILogTail
             }
         }
 
-        return _prepared.Has(key, Merged) ? Merged : 0;
+        return _prepared.Has(key, Merged, since) ? Merged : 0;
     }
 
-    public bool HasPassed(StoreKey? key, long index) => Merged >= Math.Min(index, Merged + _tail.Count) && !_prepared.Has(key, index);
+    public bool HasPassed(StoreKey? key, long index, TimeSpan since) =>
+        (Merged >= Math.Min(index, Merged + _tail.Count) || HasStalled(since)) && !_prepared.Has(key, index, since);
 
     public void OnMerged(IActorContext context, int writes)
     {
@@ -159,6 +163,8 @@ internal sealed class EntryApplier(Group group, Leaderships node) : ILogTail
         }
     }
 
+    private bool HasStalled(TimeSpan since) => BusySince is null && _movedAt < since;
+
     // Names decide, because a new leader may have replaced entries under the same indexes.
     private void ReadTail(IActorContext context, RaftLog log)
     {
@@ -171,7 +177,7 @@ internal sealed class EntryApplier(Group group, Leaderships node) : ILogTail
             _tail.Clear();
             (Merged, _roundEnd) = (applied.Index, Math.Min(_roundEnd, applied.Index));
             _unmarked.Enqueue((Merged, OrderBallot.StartOf(applied.Term)));
-            _prepared.Load(context.Store, group, node.Ring.Partitions, Merged);
+            _prepared.Load(context, group, node.Ring.Partitions, Merged);
         }
 
         for (; _tail is [.., var last] && !log.Contains(last.Id); _tail.RemoveAt(_tail.Count - 1))
@@ -182,6 +188,7 @@ internal sealed class EntryApplier(Group group, Leaderships node) : ILogTail
             EntryBody? body = entry.HasBody ? EntryBody.Of(entry) : NoWrites;
             Invariant.Require(body is not null, "the host has checked the body of each entry", entry.Id);
             _tail.Add((entry.Id, body));
+            _movedAt = context.Now;
             Count(body, 1);
         }
 
@@ -260,12 +267,12 @@ internal sealed class EntryApplier(Group group, Leaderships node) : ILogTail
             foreach (ref readonly KeyWrite write in body.Writes.AsSpan())
             {
                 if (write.Key.IsDecision)
-                    _prepared.OnApplied(write, id.Index);
+                    _prepared.OnApplied(write, id.Index, context.Now);
             }
         }
 
         DropTail(entries);
-        (Merged, _roundEnd, BusySince) = (Merged + entries, 0, null);
+        (Merged, _roundEnd, BusySince, _movedAt) = (Merged + entries, 0, null, context.Now);
         _unmarked.Enqueue((Merged, ballot));
         node.Waits.Release(context);
     }

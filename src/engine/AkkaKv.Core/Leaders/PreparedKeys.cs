@@ -9,8 +9,8 @@ namespace AkkaKv.Core.Leaders;
 /// <remarks>Such a transaction may have committed, and its client may have the reply. So plain reads of these keys wait.</remarks>
 internal sealed class PreparedKeys(LogTails tails)
 {
-    // By slot: the entry with the prepare, and the hashes of its keys.
-    private readonly OrderedDictionary<StoreKey, (long Index, ulong[] Hashes)> _bySlot = [];
+    // By slot: the entry with the prepare, when it was applied, and the hashes of its keys.
+    private readonly OrderedDictionary<StoreKey, (long Index, TimeSpan At, ulong[] Hashes)> _bySlot = [];
 
     /// <summary>The hashes of the keys that a write prepares; none unless it fills a slot with a prepare.</summary>
     public static ulong[] HashesOf(StoreKey key, ReadOnlyMemory<byte> stored) =>
@@ -21,7 +21,7 @@ internal sealed class PreparedKeys(LogTails tails)
 
     /// <summary>Reads the slots at an opening and after a snapshot. They are few, so it may wait for the disk.</summary>
     /// <param name="applied">The index that the state includes.</param>
-    public void Load(IStoreReader store, Group group, int partitions, long applied)
+    public void Load(IActorContext context, Group group, int partitions, long applied)
     {
         // A key that stays prepared is counted throughout, because other event loops read the count meanwhile.
         ulong[] before = [.. _bySlot.SelectMany(static one => one.Value.Hashes)];
@@ -31,39 +31,40 @@ internal sealed class PreparedKeys(LogTails tails)
         for (int slot = 0, empty = 0; slot < PrepareRecord.SlotsMax && empty < 2; slot++)
         {
             StoreKey key = PrepareRecord.KeyOf(slot, group.Partitions[0], partitions);
-            if (store.Read(key, StoreSpace.Objects, out ReadOnlyMemory<byte> stored) == StoreOutcome.Done && stored.IsEmpty)
+            if (context.Store.Read(key, StoreSpace.Objects, out ReadOnlyMemory<byte> stored) == StoreOutcome.Done && stored.IsEmpty)
                 empty++;
-            OnApplied(new KeyWrite(key, stored, Includes: 0), applied);
+            OnApplied(new KeyWrite(key, stored, Includes: 0), applied, context.Now);
         }
 
         Count(before, -1);
     }
 
     /// <param name="write">That of a slot.</param>
-    public void OnApplied(in KeyWrite write, long index)
+    public void OnApplied(in KeyWrite write, long index, TimeSpan now)
     {
         ulong[] hashes = HashesOf(write.Key, write.Object);
         Count(hashes, 1);
-        if (_bySlot.Remove(write.Key, out (long, ulong[] Hashes) before))
+        if (_bySlot.Remove(write.Key, out (long, TimeSpan, ulong[] Hashes) before))
             Count(before.Hashes, -1);
         if (hashes.Length > 0)
-            _bySlot.Add(StoreKey.OfStored(write.Key.Bytes.ToArray()), (index, hashes));
+            _bySlot.Add(StoreKey.OfStored(write.Key.Bytes.ToArray()), (index, now, hashes));
     }
 
     public void Clear()
     {
-        foreach ((_, (_, ulong[] hashes)) in _bySlot)
+        foreach ((_, (_, _, ulong[] hashes)) in _bySlot)
             Count(hashes, -1);
         _bySlot.Clear();
     }
 
     /// <param name="key">Null for any key.</param>
     /// <param name="lastIndex">Later prepares do not count.</param>
-    public bool Has(StoreKey? key, long lastIndex)
+    /// <param name="since">Nor do those that were applied before this time.</param>
+    public bool Has(StoreKey? key, long lastIndex, TimeSpan since)
     {
-        foreach ((_, (long index, ulong[] hashes)) in _bySlot)
+        foreach ((_, (long index, TimeSpan at, ulong[] hashes)) in _bySlot)
         {
-            if (index <= lastIndex && (key is null || hashes.AsSpan().Contains(key.Hash)))
+            if (index <= lastIndex && at >= since && (key is null || hashes.AsSpan().Contains(key.Hash)))
                 return true;
         }
 

@@ -3,7 +3,7 @@ using AkkaKv.Core.Replica;
 
 namespace AkkaKv.Core.Leaders;
 
-/// <summary>The plain reads of a node's replicas that wait for its logs. See <see cref="LogTails"/>.</summary>
+/// <summary>The plain requests of a node's replicas that wait for its logs. See <see cref="LogTails"/>.</summary>
 /// <remarks>Each context is that of the logs' host.</remarks>
 internal sealed class TailWaits(LogTails tails)
 {
@@ -40,7 +40,7 @@ internal sealed class TailWaits(LogTails tails)
         if (!tails.IsLoading)
             return;
         tails.IsLoading = false;
-        _waiters.ForEach(waiter => waiter.Entries.AddRange(EntriesOf(waiter.Wait)));
+        _waiters.ForEach(waiter => waiter.Entries.AddRange(EntriesOf(context, waiter.Wait)));
         Release(context);
     }
 
@@ -58,7 +58,7 @@ internal sealed class TailWaits(LogTails tails)
         for (int at = 0; at < _waiters.Count; at++)
         {
             Waiter waiter = _waiters[at];
-            waiter.Entries.RemoveAll(entry => entry.Tail.HasPassed(waiter.Wait.Key, entry.Index));
+            waiter.Entries.RemoveAll(entry => entry.Tail.HasPassed(waiter.Wait.Key, entry.Index, SinceOf(context, waiter.Wait)));
             if (Waits(context, waiter))
                 _waiters[kept++] = waiter;
         }
@@ -66,9 +66,15 @@ internal sealed class TailWaits(LogTails tails)
         _waiters.RemoveRange(kept, _waiters.Count - kept);
     }
 
+    // A member behind a cut link keeps its tail for long. That must not delay each plain write, and each scan and poll of other keys.
+    private static TimeSpan SinceOf(IActorContext context, TailWaitRequest wait) =>
+        wait.Key is null || wait.Request is ReplicaPutRequest ? context.Now - LogTails.Patience : TimeSpan.MinValue;
+
     private void OnWait(IActorContext context, TailWaitRequest wait)
     {
-        var waiter = new Waiter(wait, tails.IsLoading ? [] : EntriesOf(wait), context.Now + LogTails.Patience);
+        // A plain write needs no leader, so it waits for no election.
+        TimeSpan patience = wait.Request is ReplicaPutRequest ? TickPeriod : LogTails.Patience;
+        var waiter = new Waiter(wait, tails.IsLoading ? [] : EntriesOf(context, wait), context.Now + patience);
         if (Waits(context, waiter))
             _waiters.Add(waiter);
     }
@@ -83,13 +89,13 @@ internal sealed class TailWaits(LogTails tails)
         return false;
     }
 
-    private List<(ILogTail Tail, long Index)> EntriesOf(TailWaitRequest wait)
+    private List<(ILogTail Tail, long Index)> EntriesOf(IActorContext context, TailWaitRequest wait)
     {
         List<(ILogTail, long)> entries = [];
         IEnumerable<ILogTail> asked = wait.Replica.Role == ActorRole.History ? tails.All : tails.Of((int)wait.Replica.Number);
         foreach (ILogTail tail in asked)
         {
-            if (tail.LastIndexOf(wait.Key) is > 0 and var index)
+            if (tail.LastIndexOf(wait.Key, SinceOf(context, wait)) is > 0 and var index)
                 entries.Add((tail, index));
         }
 

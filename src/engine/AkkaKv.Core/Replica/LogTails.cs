@@ -9,14 +9,15 @@ internal interface ILogTail
     ulong MarkedBallot { get; }
 
     /// <param name="key">Null for any key.</param>
+    /// <param name="since">Prepares and a tail that have been undecided since before this time do not count.</param>
     /// <returns>The last entry that may still change the key, by itself or by its prepare; 0 for none.</returns>
-    long LastIndexOf(StoreKey? key);
+    long LastIndexOf(StoreKey? key, TimeSpan since);
 
     /// <summary>True when the entries up to an index are merged or dropped, and their prepares of a key are decided.</summary>
-    bool HasPassed(StoreKey? key, long index);
+    bool HasPassed(StoreKey? key, long index, TimeSpan since);
 }
 
-/// <summary>A replica has a read whose key its logs may be about to change. It gets a <see cref="TailPassed"/>.</summary>
+/// <summary>A replica has a request whose key its logs may be about to change. It gets a <see cref="TailPassed"/>.</summary>
 /// <param name="Key">Null for any key.</param>
 /// <param name="Replica">Or the node's history, which waits for the logs of all partitions.</param>
 internal sealed record TailWaitRequest(Message Request, StoreKey? Key, Address Replica) : Message;

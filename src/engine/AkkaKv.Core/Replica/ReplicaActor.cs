@@ -1,3 +1,4 @@
+using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Pages;
 using AkkaKv.Core.Registers;
@@ -69,6 +70,7 @@ public sealed class ReplicaActor : Actor
                 _writes.Logged.Merge(context, change);
                 break;
             case TailPassed passed: OnTailPassed(context, passed); break;
+            case ReplicaPutRequest put when UsesValue(put) && _writes.Logged.Postpones(context, put, put.Key): break;
             case ReplicaPutRequest put: OnPut(context, put, slowedSteps: 0); break;
             case SlowedPut slowed: OnPut(context, slowed.Put, slowed.Steps); break;
             case ReplicaMergeRequest merge: OnMerge(context, merge); break;
@@ -111,6 +113,9 @@ public sealed class ReplicaActor : Actor
         }
     }
 
+    // Such a write must follow an ordered one that may be acknowledged already. Otherwise a delete could leave that value.
+    private static bool UsesValue(ReplicaPutRequest put) => put.LastWriteWins || ContentTypes.IsStructured(put.Content.ContentType);
+
     private void OnRing(IActorContext context, RingSnapshot ring)
     {
         _clearing.Adopt(ring);
@@ -132,6 +137,7 @@ public sealed class ReplicaActor : Actor
             case ReplicaReadRequest read: Read(context, read with { MayBeOld = passed.IsLate }); break;
             case ReplicaViewRequest view: View(context, view); break;
             case ReplicaScanRequest scan: Scan(context, scan); break;
+            case ReplicaPutRequest put: OnPut(context, put, slowedSteps: 0); break;
             default: throw new InvariantException($"{passed.Request.GetType().Name} does not wait for a log");
         }
     }
