@@ -15,6 +15,18 @@ public sealed class CatchUpTests
     private NodeId Follower => _cluster.OtherThanLeadersOf("k");
 
     [Fact]
+    public void A_restarted_follower_of_an_idle_log_reaps_its_last_tombstones()
+    {
+        World.RunAll(_cluster.LeaderOf("k"), "set k 1", "del k").ShouldBe(["OK", "1"]);
+        World.Advance(TimeSpan.FromSeconds(3));
+        World.Restart(Follower);
+
+        World.Advance(TimeSpan.FromMinutes(15));
+
+        World.Nodes.Where(node => !World.Stores[node].Object(StoreKey.Of("db0", "k"u8)).IsEmpty).ShouldBeEmpty();
+    }
+
+    [Fact]
     public void A_restarted_member_catches_up_until_it_has_the_committed_entries()
     {
         World.Loses = (_, to, message) => to.Node == Follower && OrderWorld.IsAppend(message);

@@ -157,6 +157,8 @@ internal sealed class Leadership
         Observe(context);
         if (CanRun)
         {
+            // An empty entry names the last ballot. Without it such a member would keep the tombstones of this term while the log is idle.
+            (_needsSync, _leader.HasRestartedMember) = (_needsSync || _leader.HasRestartedMember, false);
             _keys.Clock.Correct(context);
             Prepares.DropOrphans(context);
         }

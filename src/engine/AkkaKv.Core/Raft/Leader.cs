@@ -76,6 +76,9 @@ internal sealed class Leader
     /// <summary>The host has work that may pause the members, and that a new leader would begin again. So all wait longer.</summary>
     public bool IsBusy { get; private set; }
 
+    /// <summary>A member has restarted or copied a snapshot, so it knows nothing of the applied entries. The host resets this.</summary>
+    public bool HasRestartedMember { get; set; }
+
     /// <summary>The leader gives up after waiting so long for a majority, for its disk, or for its replicas.</summary>
     public TimeSpan Patience => IsBusy ? Options.BusyTimeout : Options.QuorumTimeout;
 
@@ -176,9 +179,12 @@ internal sealed class Leader
     {
         Invariant.Require(response.Written <= Log.Last.Index, "a follower acknowledges only the leader's entries", response);
         Progress progress = ProgressOf(from);
+        (ulong process, bool wasCopying) = (progress.Responder.Incarnation, progress.State == ProgressState.Snapshot);
         if (progress.OnResponse(response))
             progress.RetryAt = null;
         _replicator.OnResponse(progress, response);
+        HasRestartedMember |= (process != 0 && process != response.Responder.Incarnation)
+            || (wasCopying && progress.State != ProgressState.Snapshot);
     }
 
     public void OnEntriesRead(ReadEntries request, EntriesRead? read) =>
