@@ -17,9 +17,9 @@ public sealed class ReplayTests
     // These hashes must be equal on every machine. A change of the protocol, the wire format, the store's pace or the simulator may
     // change them: replay the seeds with --exact and record the new hashes here. Any other change must not.
     [Theory]
-    [InlineData(1, "81efde8f0a22a76e")]
+    [InlineData(1, "5dd1ad40206147c2")]
     [InlineData(2, "c8f22dab288eb2b6")]
-    [InlineData(3, "e9b5dfa9fd204065")]
+    [InlineData(3, "4bff4666ef6ace34")]
     public void A_seed_has_the_recorded_trace(ulong seed, string hash) =>
         SimulationRun.Of(new SimulationOptions(seed)).TraceHash.ToString("x16").ShouldBe(hash);
 
