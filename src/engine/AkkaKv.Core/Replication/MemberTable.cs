@@ -99,8 +99,10 @@ internal sealed class MemberTable(OwnMembers own)
         if (predecessors.Length == 0 || Array.Exists(predecessors, static before => before.IsClosed))
             return member.IsLearner && !member.Raft.IsRecovering ? null : 0;
 
-        // The other nodes may already have removed a log that this one has lost.
-        return member.Raft.IsRecovering && Array.Exists(predecessors, static before => before.Raft.Log.Last.Term == 0) ? 0 : null;
+        // The other nodes may already have removed a log that this one has lost, or whose end a restored directory lacks.
+        bool hasLostEnd = Array.Exists(
+            predecessors, static before => before.Raft.Log.Last.Term == 0 || before is { Raft.IsRecovering: true, EndTerm: 0 });
+        return member.Raft.IsRecovering && hasLostEnd ? 0 : null;
     }
 
     private HostedMember Open(IActorContext context, MemberServices node, Group group, GroupMap? before)
