@@ -85,7 +85,7 @@ public sealed class HealCoordinator(StoreKey key, Address[] others, RingSnapshot
         if (done.Completeness == Completeness.Doubtful && context.Now - _beganAt >= LogTails.Patience)
             (others[done.Ticket] == replyTo ? ref _isOwnLate : ref _isOtherLate) = true;
 
-        // If the own log waits for this heal too, two nodes could wait for each other for ever.
+        // If the own log waits for this heal too, two nodes could block each other permanently.
         hasFailed |= _answers == others.Length && _isOtherLate && !_isOwnLate;
         if (hasFailed || _answers == others.Length)
             End(context, hasFailed ? null : _merged);
