@@ -157,9 +157,9 @@ public sealed class MemorySpaceTests : IDisposable
         Fill(number => Put($"k{number}", 1000));
         (Memory.IsFull, _port.Reader.IsReserveLow).ShouldBe((true, false));
 
-        Accepts(Put("entry", Limit / 2) with { Space = StoreSpace.Entries, FreesSpace = true }).ShouldBeTrue();
-        Accepts(Put("applied", Limit / 2) with { FreesSpace = true, Sync = SyncNeed.Later }).ShouldBeTrue();
-        Accepts(Delete("absent") with { Sync = SyncNeed.Later }).ShouldBeTrue();
+        Accepts(Put("entry", Limit / 2) with { Space = StoreSpace.Entries, FreesSpace = true, IsLogged = true }).ShouldBeTrue();
+        Accepts(Put("applied", Limit / 2) with { FreesSpace = true, IsLogged = true }).ShouldBeTrue();
+        Accepts(Delete("absent") with { IsLogged = true }).ShouldBeTrue();
         _port.Reader.IsReserveLow.ShouldBeTrue();
     }
 

@@ -61,7 +61,7 @@ internal sealed class MemorySpace(StoreOptions options, StoreContents contents)
     {
         // A log that stopped at one entry would take no delete either. Its members bound these writes.
         // Pages pass outside a log too. They copy a value that an owner has admitted, or replace pages that a sweep then frees.
-        bool isBoundedBySender = write.Sync == SyncNeed.Later || write.Space is StoreSpace.Entries or StoreSpace.Pages;
+        bool isBoundedBySender = write.IsLogged || write.Space == StoreSpace.Pages;
         if (write.Key.IsSystem || (write.FreesSpace && (!isNewKey || isBoundedBySender)))
             return true;
 

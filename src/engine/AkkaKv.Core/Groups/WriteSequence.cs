@@ -60,7 +60,7 @@ internal sealed class WriteSequence(Address self)
     public ulong Add(StoreWriteRequest write)
     {
         Last++;
-        _unsent.Enqueue(write with { Ticket = Last, Number = Last, ReplyTo = self, FreesSpace = true });
+        _unsent.Enqueue(write with { Ticket = Last, Number = Last, ReplyTo = self, FreesSpace = true, IsLogged = true });
         return Last;
     }
 

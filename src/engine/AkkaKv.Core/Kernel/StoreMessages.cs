@@ -91,6 +91,9 @@ public sealed record StoreWriteRequest(
     /// <summary>The key needs less space afterwards, so the write is also accepted while the disk is nearly full.</summary>
     public bool FreesSpace { get; init; }
 
+    /// <summary>It belongs to a replicated log, which cannot continue without it.</summary>
+    public bool IsLogged { get; init; }
+
     /// <summary>Another node has stored it already, so it may take a part of the memory's reserve.</summary>
     public bool IsCopy { get; init; }
 

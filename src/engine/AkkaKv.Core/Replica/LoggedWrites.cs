@@ -105,8 +105,13 @@ internal sealed class LoggedWrites(StagedRecords<SiblingSet, ReplicaChange> reco
             || LifeOf(key, logged.Object, store.Options.Shape.InlineBytesMax) is not { } life)
             return false;
         ulong ticket = records.Unread!.Add(logged, life.State.Version);
-        context.SendToStore(
-            new StoreWriteRequest(key, logged.Object, ticket, context.Self) { FreesSpace = true, Life = life, Sync = logged.Sync });
+        context.SendToStore(new StoreWriteRequest(key, logged.Object, ticket, context.Self)
+        {
+            FreesSpace = true,
+            IsLogged = true,
+            Life = life,
+            Sync = logged.Sync,
+        });
         return true;
     }
 

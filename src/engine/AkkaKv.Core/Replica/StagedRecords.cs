@@ -192,6 +192,7 @@ internal sealed class StagedRecords<TRecord, TChange>(IRecordRules<TRecord, TCha
             {
                 FreesSpace = traits.FreesSpace,
                 IsCopy = traits.IsCopy,
+                IsLogged = traits.IsLogged,
                 Life = traits.Life,
                 Sync = traits.Sync,
                 Whole = write.IsPatch ? EncoderOf(record) : null,

@@ -9,7 +9,7 @@ namespace AkkaKv.Core.Replica;
 /// <summary>The properties of a <see cref="StoreWriteRequest"/> by which a store manages its space.</summary>
 [StructLayout(LayoutKind.Auto)]
 internal readonly record struct WriteTraits(
-    bool FreesSpace, bool IsCopy = false, RecordLife Life = default, SyncNeed Sync = SyncNeed.Default)
+    bool FreesSpace, bool IsCopy = false, RecordLife Life = default, SyncNeed Sync = SyncNeed.Default, bool IsLogged = false)
 {
     public static WriteTraits Of(IActorContext context, StagedWrite<SiblingSet, ReplicaChange> write)
     {
@@ -18,8 +18,9 @@ internal readonly record struct WriteTraits(
             || !SpaceRules.NeedsSpace(key, before, write.Record, examinesEntries: write.Record.HasPaths && !context.Store.HasRoomFor(0));
         bool isCopy = write.Changes[0] is not ReplicaChange.Put;
         RecordLife life = (write.Changes[0] as ReplicaChange.Expire)?.Life ?? LifeOf(key, write.Record);
-        SyncNeed sync = (write.Changes[0] as ReplicaChange.Merge)?.Logged?.Sync ?? SyncNeed.Default;
-        return new WriteTraits(frees, isCopy, life with { State = IndexStates.Of(key, write.Record) }, sync);
+        LoggedChange? logged = (write.Changes[0] as ReplicaChange.Merge)?.Logged;
+        life = life with { State = IndexStates.Of(key, write.Record) };
+        return new WriteTraits(frees, isCopy, life, logged?.Sync ?? SyncNeed.Default, IsLogged: logged is not null);
     }
 
     public static RecordLife LifeOf(StoreKey key, SiblingSet set) => RegisterState.IntentOf(key, set) is { IsEmpty: false } intent
