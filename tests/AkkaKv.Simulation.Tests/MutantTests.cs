@@ -18,11 +18,17 @@ public sealed class MutantTests(ITestOutputHelper output)
     private static readonly Dictionary<string, int> KnownSeeds = new(StringComparer.Ordinal)
     {
         ["never accepts writes again after its disk was full"] = 430,
+        ["ages the ids of updates by leaps of the time"] = 220,
         ["takes a full disk for a broken one"] = 174,
         ["acknowledges what its full disk refused"] = 132,
         ["empties a replaced file that a backup still reads"] = 130,
         ["buckets: acknowledges a write of an old generation"] = 128,
+        ["reaps too early"] = 123,
+        ["watch: keeps its first members"] = 103,
         ["touches the sequence before it looks for a rollback"] = 97,
+        ["never scrubs"] = 88,
+        ["reaps keys that an absent node still holds"] = 83,
+        ["uses a worker number before its lease"] = 77,
         ["reaps tombstones at once"] = 76,
         ["caches: drops its own copy"] = 74,
         ["believes every digest"] = 73,
