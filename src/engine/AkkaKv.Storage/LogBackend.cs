@@ -36,7 +36,7 @@ internal sealed class LogBackend(
     /// <summary>As <see cref="IEvictionIndex.ExcessShare"/>, for the disk alone.</summary>
     public double ExcessShare => space.ExcessShareOf(
         liveBytes: log.Indexes.Sum(static loop => loop.AllLiveBytes),
-        evictableBytes: log.Indexes.Sum(static loop => loop.Eviction.Lists.Bytes));
+        evictableBytes: index.Eviction.BytesOfNode);
 
     public long SizeOf(StoreKey key, ReadOnlyMemory<byte> stored) =>
         RecordFormat.SizeOf(key.Bytes.Length, stored.Length + (_decryptor is null || stored.IsEmpty ? 0 : EnvelopeFormat.HeaderBytes));

@@ -44,7 +44,7 @@ internal static partial class LeaderMutants
     // While it reads its slots, the leader takes the name of the first change's joint log for its own.
     private static void AdoptPreparesOfJointLog(Leadership leader)
     {
-        (Prepares prepares, Group own) = (Get<TaskRuns>(leader, "_tasks").Prepares, Get<Group>(leader, "_group"));
+        (Prepares prepares, Group own) = (PreparesOf(leader), Get<Group>(leader, "_group"));
         Group joint = own with { Address = own.Address with { Name = own.Name with { Epoch = 2 } } };
         FieldOf(prepares, "<group>P").SetValue(prepares, prepares.IsLoaded ? own : joint);
     }

@@ -16,7 +16,7 @@ using AkkaKv.Simulation.World;
 
 namespace AkkaKv.Simulation.Tests.Mutants;
 
-/// <summary>The drills of <see cref="SuccessionMutants"/>. Bookings have no expiries, locks or errors, so each checks by itself.</summary>
+/// <summary>Drills of <see cref="LeaderMutants"/>. Bookings have no expiries, locks or errors, so each checks by itself.</summary>
 internal static class SuccessionDrills
 {
     public const string StaysGone = "a value that a command has seen expire stays gone";

@@ -1,4 +1,3 @@
-using AkkaKv.Api;
 using AkkaKv.Core.Intents;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Versions;
@@ -37,8 +36,7 @@ internal sealed class IntentWaits(StagedRecords<SiblingSet, ReplicaChange> recor
             return true;
         }
 
-        bool usesValue = put.Request.LastWriteWins || ContentTypes.IsStructured(put.Request.Content.ContentType);
-        if (!usesValue || present is null || present != awaited || context.Now - since >= Patience)
+        if (!PutRules.UsesValue(put.Request) || present is null || present != awaited || context.Now - since >= Patience)
             return false;
 
         // The intent of an earlier release has no coordinator.

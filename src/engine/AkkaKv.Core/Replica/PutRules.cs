@@ -9,6 +9,9 @@ namespace AkkaKv.Core.Replica;
 /// <summary>Decides whether a client's write may be applied to the replica's set.</summary>
 internal static class PutRules
 {
+    /// <summary>Such a write must follow an ordered one that may be acknowledged. Otherwise a delete could leave that value.</summary>
+    public static bool UsesValue(ReplicaPutRequest put) => put.LastWriteWins || ContentTypes.IsStructured(put.Content.ContentType);
+
     /// <returns>Null for a write that takes the replica's own dot.</returns>
     public static Dot? CopyDotOf(IActorContext context, SiblingSet staged, ReplicaPutRequest put) =>
         put is { CopiedAtMillis: > 0, Content.ContentType: ContentTypes.Structured }

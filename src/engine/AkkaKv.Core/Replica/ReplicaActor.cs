@@ -1,4 +1,3 @@
-using AkkaKv.Api;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Pages;
 using AkkaKv.Core.Registers;
@@ -70,7 +69,7 @@ public sealed class ReplicaActor : Actor
                 _writes.Logged.Merge(context, change);
                 break;
             case TailPassed passed: OnTailPassed(context, passed); break;
-            case ReplicaPutRequest put when UsesValue(put) && _writes.Logged.Postpones(context, put, put.Key): break;
+            case ReplicaPutRequest put when PutRules.UsesValue(put) && _writes.Logged.Postpones(context, put, put.Key): break;
             case ReplicaPutRequest put: OnPut(context, put, slowedSteps: 0); break;
             case SlowedPut slowed: OnPut(context, slowed.Put, slowed.Steps); break;
             case ReplicaMergeRequest merge: OnMerge(context, merge); break;
@@ -112,9 +111,6 @@ public sealed class ReplicaActor : Actor
             default: throw new InvariantException($"A replica has no use for {message.GetType().Name}");
         }
     }
-
-    // Such a write must follow an ordered one that may be acknowledged already. Otherwise a delete could leave that value.
-    private static bool UsesValue(ReplicaPutRequest put) => put.LastWriteWins || ContentTypes.IsStructured(put.Content.ContentType);
 
     private void OnRing(IActorContext context, RingSnapshot ring)
     {
