@@ -44,7 +44,7 @@ def command_load(cluster: Cluster, name: str) -> Load:
 
     def run(seconds: float) -> tuple[float, float]:
         nonlocal rate
-        requests = int(rate * seconds)
+        requests = max(int(rate * seconds), transactions.CONNECTIONS * pipeline)
         with Redis(cluster.resp.ports[0]) as client:
             while name == "lmove" and client("llen", "source") <= requests:
                 client("rpush", "source", *PUSHED * [transactions.VALUE])

@@ -92,7 +92,7 @@ public sealed class LoggedCopyTests
     private static KeyWrite Slot(Group group, PrepareState state, KeyWrite write) => Write(
         PrepareRecord.KeyOf(0, group.Partitions[0], Ring.Partitions),
         ballot: 2,
-        new PrepareRecord(state, 7, [Groups[0].Address, Groups[1].Address], EntryBody.Encode(0, [write]), Program: null).Encode());
+        new PrepareRecord(state, 7, [Groups[0].Address, Groups[1].Address], EntryBody.Encode(0, [write]), Programs: []).Encode());
 
     private static string TextOf(LoggedCopy copy, StoreKey key) =>
         string.Concat(copy.ObjectOf(key)!.Plain.ToArray().Select(value => Encoding.ASCII.GetString(value.Content.Payload.Span)));

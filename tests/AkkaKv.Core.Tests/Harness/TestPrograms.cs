@@ -7,7 +7,7 @@ using AkkaKv.Core.Transactions;
 namespace AkkaKv.Core.Tests.Harness;
 
 /// <summary>The host of scripts on all nodes of a <see cref="TestWorld"/>. It takes over the world's losses.</summary>
-/// <remarks>A script is commands with semicolons between them. "!" drops a reply, and a key that begins with "new" is not declared.</remarks>
+/// <remarks>A script is commands with semicolons between them. "!" drops a reply, "-" only declares a key, and a key that begins with "new" is not declared.</remarks>
 internal sealed class TestPrograms
 {
     private readonly TestWorld _world;
@@ -128,7 +128,7 @@ internal sealed class TestPrograms
 
     private void Run(NodeId node, TransactionAttempt attempt, string script, Action<string, KvError?> ended)
     {
-        (Queue<string> lines, List<ReadOnlyMemory<byte>> replies) = (new(script.Split(';')), []);
+        (Queue<string> lines, List<ReadOnlyMemory<byte>> replies) = (new(script.Split(';').Where(line => line[0] != '-')), []);
         Send(TransactionAction.Begin, []);
 
         string Text() => string.Join(',', replies.Select(reply => OrderWorld.TextOf(new OperationResult(reply))));
@@ -153,6 +153,12 @@ internal sealed class TestPrograms
                 TransactionStep[] step = [StepOf(line)];
                 if (line[0] == '!' && workspace.TryDefer(step))
                     continue;
+                if (workspace.TryRun(step) is { } ofCopy)
+                {
+                    replies.AddRange(line[0] == '!' ? [] : ofCopy);
+                    continue;
+                }
+
                 Send(TransactionAction.Run, step);
                 return;
             }

@@ -58,12 +58,17 @@ public sealed class LargeDraftTests
             rename.Start(TransactionAction.Commit);
             _world.Run();
             bool isAcknowledged = rename.HasResponse && rename.Finish().Length == 0;
-            _world.Loses = static (_, _, _) => false;
+
+            // A process does not outlive the loss of its writes, so it gets no message before its restart.
+            HashSet<NodeId> crashed = ofAllNodes ? [.. _world.Nodes] : [Owners[0]];
+            _world.Loses = (_, to, _) => crashed.Contains(to.Node);
             if (!ofAllNodes)
                 _world.Split(Owners[0]);
-
-            // A process does not outlive the loss of its writes.
-            Array.ForEach(ofAllNodes ? _world.Nodes : [Owners[0]], _world.Restart);
+            foreach (NodeId node in crashed.ToArray())
+            {
+                crashed.Remove(node);
+                _world.Restart(node);
+            }
 
             // Sweeps run meanwhile.
             _world.Advance(TimeSpan.FromSeconds(9));

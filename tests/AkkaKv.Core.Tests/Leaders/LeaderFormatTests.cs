@@ -24,15 +24,15 @@ public sealed class LeaderFormatTests
     }
 
     [Fact]
-    public void A_prepare_keeps_its_groups_its_writes_and_the_reply_of_its_program()
+    public void A_prepare_keeps_its_groups_its_writes_and_the_replies_of_its_programs()
     {
         LogAddress[] groups = [new(new LogName(3, 0x4000), [new NodeId("a"), new NodeId("b")]), new(new LogName(3, 0), [new NodeId("c")])];
         var program = new RequestOutcome(new LogRequestId(1, 2, 3), "+OK"u8.ToArray());
-        ReadOnlyMemory<byte> bytes = new PrepareRecord(PrepareState.Prepared, 42, groups, Body, program).Encode();
+        ReadOnlyMemory<byte> bytes = new PrepareRecord(PrepareState.Prepared, 42, groups, Body, [program, program]).Encode();
 
         PrepareRecord read = PrepareRecord.Decode(bytes).ShouldNotBeNull();
 
-        (read.State, read.Transaction, read.Program!.Value.Request).ShouldBe((PrepareState.Prepared, 42UL, program.Request));
+        (read.State, read.Transaction, read.Programs[1].Request).ShouldBe((PrepareState.Prepared, 42UL, program.Request));
         read.Participants.SelectMany(group => group.Voters).Select(voter => voter.Name).ShouldBe(["a", "b", "c"]);
         read.Encode().ToArray().ShouldBe(bytes.ToArray());
         ShouldRefuseEachPrefix(bytes, PrepareRecord.Decode);

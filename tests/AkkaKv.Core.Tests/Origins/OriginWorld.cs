@@ -16,11 +16,11 @@ internal sealed class OriginWorld
     private ulong _lastNumber;
 
     /// <param name="bucket">The settings of the bucket db0; null for the defaults.</param>
-    public OriginWorld(int nodes, BucketDefaults? bucket = null, int loops = 1, TransactionLimits? limits = null, int n = 3)
+    public OriginWorld(int nodes, BucketDefaults? bucket = null, int loops = 1, TransactionLimits? limits = null, int n = 3, int rivalledMin = 2)
     {
         var gateway = new GatewayOptions { ContextSecret = "test"u8.ToArray(), Places = [], Gateways = loops };
         gateway = bucket is null ? gateway : gateway with { Buckets = new Dictionary<string, BucketDefaults> { ["db0"] = bucket } };
-        gateway = gateway with { Transactions = limits ?? gateway.Transactions };
+        gateway = gateway with { Transactions = limits ?? gateway.Transactions, RivalledMin = rivalledMin };
         World = new TestWorld(nodes, n, gateway: gateway, votes: true, isFounded: true);
         World.Advance(TimeSpan.FromSeconds(1));
         _groups = new GroupMap(World.Ring);

@@ -1,6 +1,7 @@
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Leaders;
 using AkkaKv.Core.Operations;
+using AkkaKv.Core.Transactions;
 using AkkaKv.Simulation.Checkers;
 using AkkaKv.Simulation.World;
 using AkkaKv.Storage.Log;
@@ -17,6 +18,12 @@ internal static class PipelineMutants
                 : steps),
         Of("runs its writes backwards", PipelineChecker.InOrder, static steps =>
             Array.TrueForAll(steps, static step => step.Operation is CommandOperation { IsRead: false }) ? [.. Enumerable.Reverse(steps)] : steps),
+        new("pipelines: declines a forwarded pipeline that has run", PipelineChecker.Whole, Mutant.Changing(ActorRole.Origin, () => new DeclinesAfterwards()))
+        {
+            Ordered = true,
+            Changes = Occurrence.Never,
+            Scenario = static run => run with { Nodes = 5 },
+        },
         AfterCrash("reuses a dot", "a dot names exactly one value", () => new IgnoresCrashes(reusesCounters: true)),
         AfterCrash("keeps its early writer id", DotChecker.Remembers, () => new IgnoresCrashes(reusesCounters: false)),
     ];
@@ -40,6 +47,12 @@ internal static class PipelineMutants
         Ordered = true,
         Changes = Occurrence.Never,
     };
+}
+
+internal sealed class DeclinesAfterwards : Mutation
+{
+    public override Message? Out(IActorContext context, Address to, Message message) =>
+        message is ProgramEnded ended ? ended with { State = ProgramState.Declined } : message;
 }
 
 /// <summary>Its writes leave before their sync under one writer id, whatever happens to the process.</summary>

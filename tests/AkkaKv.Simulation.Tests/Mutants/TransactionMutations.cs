@@ -18,6 +18,8 @@ internal static class TransactionMutants
             task is DecideTask decision ? decision with { Commits = true } : task)),
         Of("commits in each group by itself", TransactionChecker.Serial, () => ChangesInput.OfTasks(static task =>
             task is CommitTask commit ? commit with { Participants = [] } : task)),
+        Of("drops a part of a shared commit", TransactionChecker.Serial, () => ChangesInput.OfTasks(static task =>
+            task is CommitTask { Programs.Length: > 1 } commit ? commit with { Aborts = true } : task)),
         Of("never settles", TransferWorkload.Unblocked, ChangesInput.Dropping<PrepareAbandoned>, ActorRole.Origin),
         Of("reads past a prepare", TransferWorkload.Whole, new LosesTasks<DecideTask>().AddTo(Mutant.Changing(ActorRole.Replica, () => new ReadsAtOnce()))),
         Of("deletes past the leader", DeleteDrill.Gone, () => new ChangesInput(DeleteUnordered), ActorRole.Gateway),

@@ -74,10 +74,12 @@ internal sealed class PipelineWorkload
         PipelineStep[] steps = [.. commands.Select((one, at) => new PipelineStep(first + at, first, one.Key, one.Writes, _world.Now))];
         _history.AddRange(steps);
         int? majority = _world.Shape.Majority;
-        var options = new RequestOptions(N: null, majority, majority, Timeout: TimeSpan.FromMilliseconds(_random.Of(50, 300, 1500)))
-        {
-            WithoutContext = true,
-        };
+
+        // Only pipelines with the defaults are forwarded, and those are majorities of up to three copies.
+        RequestOptions options = _world.Shape.Replicas <= 3 && _random.Chance(0.6)
+            ? RequestOptions.Default
+            : new(N: null, majority, majority, Timeout: TimeSpan.FromMilliseconds(_random.Of(50, 300, 1500)));
+        options = options with { WithoutContext = true };
         var request = new GatewayRunRequest(OrderedCalls.Bucket, Array.ConvertAll(steps, CommandOf), options, default);
         _world.Calls.Ask(node, request.Hashed!, to => request with { ReplyTo = to }, PatienceTicks, reply =>
         {

@@ -76,6 +76,7 @@ internal sealed class ScriptHost(SimWorld world)
         // As an MSET, blind writes are one request.
         bool isWhole = !attempt.IsInteractive && Array.TrueForAll(steps, static step => step.Verb != StepVerb.Read) && _random.Chance(0.5);
         replies.AddRange(new ReadOnlyMemory<byte>[isWhole ? steps.Length : 0]);
+        attempt = attempt with { Options = attempt.Options with { WithoutContext = isWhole && _random.Chance(0.7) } };
         if (isWhole)
             Send(TransactionAction.Commit, Array.ConvertAll(steps, static step => new TransactionStep(step.Account.Key, step.Command)));
         else
@@ -105,6 +106,12 @@ internal sealed class ScriptHost(SimWorld world)
             foreach (BookingStep next in steps.Skip(replies.Count))
             {
                 TransactionStep[] step = [new(next.Account.Key, next.Command)];
+                if (_random.Chance(0.8) && workspace?.TryRun(step) is [var ofCopy])
+                {
+                    replies.Add(ofCopy);
+                    continue;
+                }
+
                 if (next.Verb == StepVerb.Read || _random.Chance(0.5) || workspace?.TryDefer(step) is not true)
                 {
                     Send(TransactionAction.Run, step);

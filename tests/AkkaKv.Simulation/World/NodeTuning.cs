@@ -40,6 +40,7 @@ internal static class NodeTuning
                 Buckets = BucketsOf(shape),
                 DigestAboveBytes = world.Streams.Of("digests").Of(0, 0, 0, 0, 1, 80),
                 PartWritesMax = world.Streams.Of("parts of entries").Of(1, 1024, 1024, 1024),
+                RivalledMin = world.Streams.Of("forwarded pipelines").Of(0, 0, 2),
             },
             new ReplicaOptions(shape.SiblingsMax, shape.UnderWayMax)
             {

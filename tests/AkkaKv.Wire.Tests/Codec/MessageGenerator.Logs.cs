@@ -71,19 +71,19 @@ internal sealed partial class MessageGenerator
             2 => new HoldTask(id, steps) { Continues = Flip(), IsSpanning = Flip(), OnlyWaits = Flip() },
             3 => new CommitTask(id, steps)
             {
-                Continues = Flip(), Participants = Some(() => new LogAddress(Log(), [Sender, new(Name())])), Program = Term(), Result = Bytes(30), HasEffects = Flip(),
+                Continues = Flip(), Participants = Some(() => new LogAddress(Log(), [Sender, new(Name())])), Programs = Some(() => new ProgramResult(Term(), Bytes(30), Flip())),
                 Aborts = Flip(),
             },
             4 => new LocateTask(Flip()),
             5 => new InquireTask(id.Number),
-            6 => new DecideTask(id.Number, Flip()),
+            6 => new DecideTask(id.Number, Flip(), Flip()),
             7 => new ForgetTask(id.Number),
             8 => new ReleaseTask(id.Number),
             9 => new RenewTask(id.Number),
             10 => new BlockTask(id, steps, new TimeSpan(Epoch())),
             11 => OfRegister(Strong() with { Timeout = null }),
             12 => new IntentTask(new(Key(), (Core.Upgrades.IntentAction)Random.Next(4), new(id.Number, Term()))),
-            _ => new ProgramTask(Key(), Bytes(300), Epoch(), Flip()),
+            _ => new ProgramTask(Key(), Bytes(300), Epoch(), Flip()) { Steps = steps, AbortsAtError = Flip() },
         };
         return task is StepsTask some ? some with { WithoutContext = Flip(), ReplyBytesMax = Flip() ? long.MaxValue : Epoch() } : task;
     }

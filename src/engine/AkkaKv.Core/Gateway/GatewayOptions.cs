@@ -78,6 +78,9 @@ public sealed record GatewayOptions
     /// <summary>A transaction with more keys takes several entries of a log. Applying each keeps a loop for about a millisecond.</summary>
     internal int PartWritesMax { get; init; } = 1024;
 
+    /// <summary>An origin forwards its pipelines after so many of their transactions in a row have met others. One may be chance.</summary>
+    internal int RivalledMin { get; init; } = 2;
+
     internal TransactionLimits Transactions { get; init; } = TransactionLimits.Largest;
 
     /// <summary>All copies of the options share it.</summary>

@@ -107,6 +107,7 @@ internal sealed class HeldKeys(BlockedClients blocked, RegisterRuns registers)
     {
         KeyCopy copy = key.IsStrong ? new RegisterCopy(key, transaction, registers) : new ValueCopy(key, transaction);
         Invariant.Require(_byKey.TryAdd(key, copy), "a key has one holder", key);
+        copy.HasBlockedClients = blocked.Has(key);
         transaction.Copies.Add(copy);
         return copy;
     }

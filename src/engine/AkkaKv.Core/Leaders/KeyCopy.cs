@@ -18,6 +18,9 @@ internal abstract class KeyCopy(StoreKey key, LeaderTransaction owner)
 
     public LeaderTransaction Owner => owner;
 
+    /// <summary>Clients were blocked on the key when it was taken. Later ones are concurrent with all that the transaction does.</summary>
+    public bool HasBlockedClients { get; set; }
+
     /// <summary>The version that the transaction has found; null before its first command.</summary>
     public KeyVersion? Start { get; private set; }
 

@@ -14,7 +14,12 @@ namespace AkkaKv.Core.Leaders;
 public readonly record struct LogStep(StoreKey Key, OrderedOperation? Operation);
 
 /// <summary>What an origin asks of a leader.</summary>
-public abstract record LeaderTask;
+public abstract record LeaderTask
+{
+    /// <summary>The steps that it carries, if it is of a kind that has any.</summary>
+    public static LogStep[] StepsOf(LeaderTask task) =>
+        (task as StepsTask)?.Steps ?? (task as BlockTask)?.Steps ?? (task as ProgramTask)?.Steps ?? [];
+}
 
 /// <summary>Has no effect and an empty reply. Its response shows who leads.</summary>
 /// <param name="Suspects">The leader is silent, so a follower checks it.</param>
@@ -89,18 +94,19 @@ public sealed record CommitTask(TransactionId Transaction, LogStep[] Steps) : Tr
     /// </remarks>
     public LogAddress[] Participants { get; init; } = [];
 
-    /// <summary>For the group that has handed a program to its host: the ticket of that program. Else 0.</summary>
-    public ulong Program { get; init; }
+    /// <summary>The programs of the transaction that this group has handed to its host.</summary>
+    public ProgramResult[] Programs { get; init; } = [];
 
-    /// <summary>What the origin of the program gets if it has to ask a later leader.</summary>
-    public ReadOnlyMemory<byte> Result { get; init; }
-
-    /// <summary>The program must not run twice even if it has changed nothing.</summary>
-    public bool HasEffects { get; init; }
+    public long ResultBytes => Programs.Sum(static program => (long)program.Result.Length);
 
     /// <summary>It drops the changes, and only confirms what the transaction has read. So the error that has ended it is true.</summary>
     public bool Aborts { get; init; }
 }
+
+/// <summary>A program that commits.</summary>
+/// <param name="Result">What its origin gets if it has to ask a later leader.</param>
+/// <param name="HasEffects">It must not run twice even if it has changed nothing.</param>
+public readonly record struct ProgramResult(ulong Ticket, ReadOnlyMemory<byte> Result, bool HasEffects);
 
 /// <summary>The state of a transaction in one of its written groups. The numbers are stored, and travel between nodes.</summary>
 public enum PrepareState : byte
@@ -119,7 +125,8 @@ public enum PrepareState : byte
 public sealed record InquireTask(ulong Transaction) : LeaderTask;
 
 /// <summary>Applies or drops a prepare. Without one it does nothing. Its reply is empty.</summary>
-public sealed record DecideTask(ulong Transaction, bool Commits) : LeaderTask;
+/// <param name="MayWait">Its origin will soon send further prepares, so it may share the entry of one.</param>
+public sealed record DecideTask(ulong Transaction, bool Commits, bool MayWait = false) : LeaderTask;
 
 /// <summary>All groups have applied a commit, so this one need not remember it. It has no response.</summary>
 public sealed record ForgetTask(ulong Transaction) : LeaderTask;
@@ -141,5 +148,12 @@ public sealed record BlockTask(TransactionId Transaction, LogStep[] Steps, TimeS
 
 /// <summary>Has the leader's host make one attempt of a whole transaction.</summary>
 /// <remarks>Its reply is one byte, the <see cref="Transactions.ProgramState"/>, and then the result for the client.</remarks>
-/// <param name="Key">Its first key, which belongs to this group.</param>
-public sealed record ProgramTask(StoreKey Key, ReadOnlyMemory<byte> Body, long BeganTicks, bool IsRepeated) : LeaderTask;
+/// <param name="Key">A key of this group: its first one, unless it is a pipeline.</param>
+public sealed record ProgramTask(StoreKey Key, ReadOnlyMemory<byte> Body, long BeganTicks, bool IsRepeated) : LeaderTask
+{
+    /// <summary>The commands of a pipeline, in the place of a body. Their result is an encoded <see cref="StepResults"/>.</summary>
+    public LogStep[] Steps { get; init; } = [];
+
+    /// <summary>One of these commands whose reply is an error declines all.</summary>
+    public bool AbortsAtError { get; init; }
+}

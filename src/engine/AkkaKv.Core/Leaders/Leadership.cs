@@ -36,7 +36,11 @@ internal sealed class Leadership
     // A request of the next entry needs a sync at every durability.
     private bool _needsSync;
 
-    // The last entry that has needed one.
+    // Set while the next entry has only the ends of prepares, for which no client waits: its index. It is proposed with the next write,
+    // or at the next tick. Else 0.
+    private long _lazyIndex;
+
+    // The last entry that has needed a sync.
     private long _syncedIndex;
 
     // The ranks of the reachable members.
@@ -90,7 +94,7 @@ internal sealed class Leadership
     public bool HasParked => _parked.Count > 0;
 
     public bool NeedsTicks => HasParked || _keys.Holds.HasTransactions || !_keys.Blocked.IsEmpty || !Prepares.IsEmpty
-        || AwaitsSync || Full.NeedsPolls || (IsApplied && !IsLoaded) || _leader.IsBusy;
+        || AwaitsSync || Full.NeedsPolls || (IsApplied && !IsLoaded) || _leader.IsBusy || _lazyIndex != 0;
 
     // During a change of the members, each of them needs all entries.
     private bool MaySpare => !IsClosing && FurtherHolders.IsEmpty;
@@ -151,7 +155,7 @@ internal sealed class Leadership
     }
 
     /// <summary>Runs the requests that can continue, and proposes one entry with all changes since the last one.</summary>
-    /// <remarks>The host seals the log or begins a transfer only right after this call.</remarks>
+    /// <remarks>The host seals the log only right after this call, and begins a transfer only after <see cref="ProposeEntry"/>.</remarks>
     public void Propose(IActorContext context)
     {
         Observe(context);
@@ -164,7 +168,31 @@ internal sealed class Leadership
         }
 
         Resume(context);
-        ProposeEntry(context);
+        if (_lazyIndex == 0 || IsClosing || _leader.OwesNoOp || _parked.MayAwaitEntry)
+            ProposeEntry(context);
+    }
+
+    /// <summary>Proposes all changes since the last entry, also those that could wait.</summary>
+    public void ProposeEntry(IActorContext context)
+    {
+        EndLaziness();
+        if (_isBroken || !HasOpenEntry)
+            return;
+        try
+        {
+            (EntryBody body, ReadOnlyMemory<byte>[] parts) = _keys.State.TakeBodies(context);
+            long index = _leader.Propose(EntryBody.Encode(body.LastBallot, body.Writes), _outcomes.TakeOpen(), _needsSync, parts);
+            _member.Log.At(index).Decoded = body;
+            (_syncedIndex, _needsSync) = (_needsSync ? index : _syncedIndex, false);
+            if (parts.Length > 0)
+                _large.OnParts(index);
+        }
+        catch (PageUnavailableException failure)
+        {
+            PageStore.Report(context, failure);
+            _isBroken = true;
+            _replies.Abandon(_keys.State.OpenIndex);
+        }
     }
 
     /// <summary>Adds the responses whose entries and rounds have their quorums.</summary>
@@ -179,6 +207,7 @@ internal sealed class Leadership
     public void OnTick(IActorContext context)
     {
         (_hasNews, _needsSync) = (true, _needsSync || AwaitsSync);
+        EndLaziness();
         _keys.Stored.OnTick(context.Now);
         _keys.Bases.OnTick();
         Full.Poll(context.Now, _leader);
@@ -289,10 +318,11 @@ internal sealed class Leadership
         Full.Needed = Full.Ranks == 0 || (MaySpare && _replies.Suffice(request, _reachable & ~Full.Ranks))
             ? null
             : _group.NamesOf(Full.Ranks);
+        bool mayWait = request.Task is ForgetTask or DecideTask { MayWait: true } && (_lazyIndex != 0 || !HasOpenEntry);
         if (request.Task is ProgramTask program && _node.Programs.TryBegin(context, this, open, program))
             _parked.Open(request.Id);
         else if ((request.Task is ProgramTask ? Outcomes.EndOf(ProgramState.Declined, default) : _tasks.Run(context, open)) is { } end)
-            Finish(context, open, end, runsOnce);
+            Finish(context, open, end, runsOnce, mayWait);
         else
             return false;
         return true;
@@ -319,7 +349,7 @@ internal sealed class Leadership
         return verdict != RequestVerdict.New;
     }
 
-    private void Finish(IActorContext context, OpenRequest open, in TaskEnd end, bool runsOnce)
+    private void Finish(IActorContext context, OpenRequest open, in TaskEnd end, bool runsOnce, bool mayWait)
     {
         (LeaderTask task, NewestState state) = (open.Request.Task, _keys.State);
 
@@ -335,6 +365,11 @@ internal sealed class Leadership
         bool needsSync = state.NeedsSync || task is InquireTask or DecideTask or CommitTask { Participants.Length: > 0 };
         long index = task is InquireTask or DecideTask && !state.HasWritten ? NewestIndex : seen;
         _needsSync |= needsSync && index == state.OpenIndex;
+        if (index == state.OpenIndex && task is not HoldTask)
+        {
+            EndLaziness();
+            _lazyIndex = mayWait && index == _member.Log.Last.Index + 1 ? index : 0;
+        }
 
         // The commit of its own entry confirms the term for a write. The replies of a hold count only after a commit.
         if (task is HoldTask or BlockTask or ProgramTask)
@@ -357,24 +392,9 @@ internal sealed class Leadership
         return true;
     }
 
-    private void ProposeEntry(IActorContext context)
+    private void EndLaziness()
     {
-        if (_isBroken || !HasOpenEntry)
-            return;
-        try
-        {
-            (EntryBody body, ReadOnlyMemory<byte>[] parts) = _keys.State.TakeBodies(context);
-            long index = _leader.Propose(EntryBody.Encode(body.LastBallot, body.Writes), _outcomes.TakeOpen(), _needsSync, parts);
-            _member.Log.At(index).Decoded = body;
-            (_syncedIndex, _needsSync) = (_needsSync ? index : _syncedIndex, false);
-            if (parts.Length > 0)
-                _large.OnParts(index);
-        }
-        catch (PageUnavailableException failure)
-        {
-            PageStore.Report(context, failure);
-            _isBroken = true;
-            _replies.Abandon(_keys.State.OpenIndex);
-        }
+        Invariant.Require(_lazyIndex == 0 || _lazyIndex == _member.Log.Last.Index + 1, "no entry overtakes one that waits", _lazyIndex);
+        _lazyIndex = 0;
     }
 }

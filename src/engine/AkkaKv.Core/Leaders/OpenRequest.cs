@@ -25,7 +25,13 @@ internal sealed class OpenRequest(LeaderRequest request, Address replyTo, TimeSp
     public TimeSpan Deadline { get; set; } = arrivedAt + request.TimeLeft;
 
     /// <summary>The transaction for whose hold it waits; null for none. Trying again is useless while that lasts.</summary>
-    public LeaderTransaction? Blocker { get; set; }
+    public LeaderTransaction? Blocker
+    {
+        get;
+        set => (field, WasBlocked) = (value, WasBlocked || value is not null);
+    }
+
+    public bool WasBlocked { get; private set; }
 
     /// <summary>The register whose lock it awaits, and when that wait ends by itself; null for none.</summary>
     public (StoreKey Key, TimeSpan Until)? Sleep { get; set; }

@@ -21,6 +21,9 @@ internal sealed class ParkedRequests(HeldKeys holds)
 
     public int Count => _all.Count;
 
+    /// <summary>A request waits for something else than a hold or a lock.</summary>
+    public bool MayAwaitEntry => _all.Exists(static open => open is { Blocker: null, Sleep: null });
+
     public bool Has(LogRequestId request) => _open.Count > 0 && _open.Contains((request.Origin, request.Number));
 
     public bool WaitsFor(LeaderTransaction holder) => _all.Exists(open => open.Blocker == holder);

@@ -9,12 +9,12 @@ namespace AkkaKv.Core.Leaders;
 /// <summary>What one group stores of a transaction that writes in several. It is the value of a hidden key, a <em>slot</em>.</summary>
 /// <remarks>
 /// Layout: the version 1; the state; the transaction's number; the participants, each with the name of its log and its voters;
-/// 1 and the program's request and reply, or 0; the writes, as the body of an entry. A free slot has no bytes.
+/// the programs, each with its request and its reply; the writes, as the body of an entry. A free slot has no bytes.
 /// </remarks>
 /// <param name="Writes">Empty once it is committed.</param>
-/// <param name="Program">The outcome for the origin of a program, if the transaction commits; null for none.</param>
+/// <param name="Programs">The outcomes for their origins, if the transaction commits. Empty once it has.</param>
 internal sealed record PrepareRecord(
-    PrepareState State, ulong Transaction, LogAddress[] Participants, ReadOnlyMemory<byte> Writes, RequestOutcome? Program)
+    PrepareState State, ulong Transaction, LogAddress[] Participants, ReadOnlyMemory<byte> Writes, RequestOutcome[] Programs)
 {
     /// <summary>A further transaction is refused as a conflict, and tries again.</summary>
     public const int SlotsMax = 4096;
@@ -39,16 +39,14 @@ internal sealed record PrepareRecord(
         var input = new ByteReader(bytes);
         (byte version, var state, ulong transaction) = (input.Byte(), (PrepareState)input.Byte(), input.UInt64());
         List<LogAddress> participants = input.List(bytes.Length, ReadAddress);
-        RequestOutcome? program = input.Byte() == 0
-            ? null
-            : new RequestOutcome(new LogRequestId(input.UInt64(), input.VarInt(), input.VarInt()), input.Block(bytes.Length));
-        var record = new PrepareRecord(state, transaction, [.. participants], input.Block(bytes.Length), program);
+        List<RequestOutcome> programs = input.List(bytes.Length, ReadOutcome);
+        var record = new PrepareRecord(state, transaction, [.. participants], input.Block(bytes.Length), [.. programs]);
         return input.IsComplete && version == Version && state is PrepareState.Prepared or PrepareState.Committed ? record : null;
     }
 
     public ReadOnlyMemory<byte> Encode()
     {
-        var output = new ByteWriter(128 + Writes.Length + (Program?.Reply.Length ?? 0));
+        var output = new ByteWriter(128 + Writes.Length + Programs.Sum(static one => 32 + one.Reply.Length));
         output.Bytes([Version, (byte)State]);
         output.UInt64(Transaction);
         output.VarInt((ulong)Participants.Length);
@@ -61,8 +59,8 @@ internal sealed record PrepareRecord(
                 output.Text(voter.Name);
         }
 
-        output.Byte(Program is null ? (byte)0 : (byte)1);
-        if (Program is var (request, reply))
+        output.VarInt((ulong)Programs.Length);
+        foreach ((LogRequestId request, ReadOnlyMemory<byte> reply) in Programs)
         {
             output.UInt64(request.Origin);
             output.VarInt(request.Number);
@@ -84,6 +82,9 @@ internal sealed record PrepareRecord(
             yield return StoreKey.Of(StoreKey.DecisionBucket, name);
         }
     }
+
+    private static RequestOutcome ReadOutcome(ref ByteReader input) =>
+        new(new LogRequestId(input.UInt64(), input.VarInt(), input.VarInt()), input.Block(input.Left));
 
     private static LogAddress ReadAddress(ref ByteReader input) => new(
         new LogName(input.VarInt(), (ushort)input.Count(ushort.MaxValue)),

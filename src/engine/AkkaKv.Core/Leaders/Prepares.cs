@@ -62,11 +62,10 @@ internal sealed class Prepares(GroupKeys keys, TransactionRuns runs, Group group
 
     /// <summary>True while the outcome of a program depends on a decision.</summary>
     public bool Awaits(LogRequestId program) => _used.Count > 0 && _used.Values.Any(slot =>
-        slot.Record is { State: PrepareState.Prepared, Program.Request: var id }
-        && (id.Origin, id.Number) == (program.Origin, program.Number));
+        Array.Exists(slot.Record!.Programs, one => (one.Request.Origin, one.Request.Number) == (program.Origin, program.Number)));
 
     /// <summary>Stores the changes of a finished transaction, which keeps its holds.</summary>
-    public TaskEnd Prepare(IActorContext context, LeaderTransaction transaction, LogAddress[] participants, RequestOutcome? program)
+    public TaskEnd Prepare(IActorContext context, LeaderTransaction transaction, LogAddress[] participants, RequestOutcome[] programs)
     {
         List<ReadOnlyMemory<byte>> bodies;
         try
@@ -82,7 +81,7 @@ internal sealed class Prepares(GroupKeys keys, TransactionRuns runs, Group group
 
         if (_slots.Count - _free.Count + bodies.Count > PrepareRecord.SlotsMax)
             return runs.Abort(transaction, TransactionErrors.Conflict);
-        var record = new PrepareRecord(PrepareState.Prepared, transaction.Id.Number, participants, bodies[0], program);
+        var record = new PrepareRecord(PrepareState.Prepared, transaction.Id.Number, participants, bodies[0], programs);
         Slot slot = TakeSlot(context);
         (transaction.Stage, slot.Holder, slot.NoticeAt) = (HoldStage.Prepared, transaction, context.Now + Patience);
         _used.Add(transaction.Id.Number, slot);
@@ -94,27 +93,27 @@ internal sealed class Prepares(GroupKeys keys, TransactionRuns runs, Group group
 
     public PrepareState StateOf(ulong transaction) => _used.GetValueOrDefault(transaction)?.Record!.State ?? PrepareState.None;
 
-    /// <returns>The outcome of a program that the next entry commits; null for none.</returns>
-    public RequestOutcome? Decide(IActorContext context, DecideTask task)
+    /// <returns>The outcomes of the programs that the next entry commits.</returns>
+    public RequestOutcome[] Decide(IActorContext context, DecideTask task)
     {
         keys.Holds.Release(task.Transaction);
         if (_used.GetValueOrDefault(task.Transaction) is not { Record: { State: PrepareState.Prepared } record, Holder: { } holder } slot)
-            return null;
+            return [];
         slot.Holder = null;
         if (!task.Commits)
         {
             keys.Holds.End(holder);
             Free(context, slot);
-            return null;
+            return [];
         }
 
-        // The copies let the next request continue at once. Old ones may use pages that are freed by now.
+        // The copies let the next request continue at once. Old ones may use pages that are freed by now, and inherited holds have none.
         if (slot.Further.Count > 0)
         {
             keys.PublishInParts(context, [.. slot.Further.Prepend(slot).SelectMany(static one => WritesOf(one.Record!))]);
             keys.Holds.End(holder);
         }
-        else if (holder.Copies.TrueForAll(copy => context.Now - copy.Start?.ReadAt <= keys.Stored.VersionAgeMax))
+        else if (context.Now - holder.Copies.Min(static copy => copy.Start?.ReadAt) <= keys.Stored.VersionAgeMax)
         {
             runs.Publish(context, holder);
         }
@@ -126,8 +125,8 @@ internal sealed class Prepares(GroupKeys keys, TransactionRuns runs, Group group
 
         slot.NoticeAt = context.Now + Patience;
         FreeFurther(context, slot);
-        Store(context, slot, record with { State = PrepareState.Committed, Writes = default, Program = null });
-        return record.Program;
+        Store(context, slot, record with { State = PrepareState.Committed, Writes = default, Programs = [] });
+        return record.Programs;
     }
 
     public void Forget(IActorContext context, ulong transaction)

@@ -3,6 +3,9 @@ using AkkaKv.Core.Transactions;
 
 namespace AkkaKv.Core.Leaders;
 
+/// <summary>A pipeline, from its leader to the origin of that event loop, which sends <see cref="ProgramEnded"/>.</summary>
+internal sealed record PipelineHandedOver(ProgramRequest Program, ProgramTask Task) : Message;
+
 /// <summary>Hands the programs that this node's leaders have taken to its host, which runs each as a transaction of this node.</summary>
 internal sealed class ProgramHandover(int runningMax)
 {
@@ -19,13 +22,13 @@ internal sealed class ProgramHandover(int runningMax)
     public bool TryBegin(IActorContext context, Leadership leader, OpenRequest open, ProgramTask task)
     {
         ulong ticket = context.Random.NextUInt64() | 1;
-        if (!_hasHost || _running.Count >= runningMax || !_running.TryAdd(ticket, (leader, open)))
+        if ((!_hasHost && task.Steps is []) || _running.Count >= runningMax || !_running.TryAdd(ticket, (leader, open)))
             return false;
-        _arrived.Add(new ProgramRequest(task.Key, task.Body, ticket)
-        {
-            BeganTicks = task.BeganTicks,
-            IsRepeated = task.IsRepeated,
-        });
+        var program = new ProgramRequest(task.Key, task.Body, ticket) { BeganTicks = task.BeganTicks, IsRepeated = task.IsRepeated };
+        if (task.Steps is [])
+            _arrived.Add(program);
+        else
+            context.Send(new Address(context.Self.Node, ActorRole.Origin, 0), new PipelineHandedOver(program, task));
         return true;
     }
 

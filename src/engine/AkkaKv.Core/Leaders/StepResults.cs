@@ -20,7 +20,8 @@ internal sealed record StepResults(OperationResult[] Results, (StoreKey Key, Ope
     private const int HasReplaced = 8;
     private const int IsStructured = 16;
     private const int HasVersion = 32;
-    private const int WakesClients = 64;
+    private const int HasBlockedClients = 64;
+    private const int HasWaited = 128;
 
     public static ReadOnlyMemory<byte> Encode(
         ReadOnlySpan<OperationResult> results, ReadOnlySpan<(StoreKey Key, OperationResult Write)> written)
@@ -76,7 +77,8 @@ internal sealed record StepResults(OperationResult[] Results, (StoreKey Key, Ope
 
         output.Byte((byte)(HasReply | (result.Change is null ? 0 : HasChange) | (result.Seen.IsEmpty ? 0 : HasSeen)
             | (result.SiblingsReplaced == 0 ? 0 : HasReplaced) | (result.IsStructured ? IsStructured : 0)
-            | (result.Version == 0 ? 0 : HasVersion) | (result.WakesClients ? WakesClients : 0)));
+            | (result.Version == 0 ? 0 : HasVersion) | (result.HasBlockedClients ? HasBlockedClients : 0)
+            | (result.HasWaited ? HasWaited : 0)));
         output.Block(result.Reply.Span);
         if (result.Change is { } kind)
         {
@@ -112,7 +114,8 @@ internal sealed record StepResults(OperationResult[] Results, (StoreKey Key, Ope
             Seen = seen,
             SiblingsReplaced = (flags & HasReplaced) == 0 ? 0 : input.Count(int.MaxValue),
             IsStructured = (flags & IsStructured) != 0,
-            WakesClients = (flags & WakesClients) != 0,
+            HasBlockedClients = (flags & HasBlockedClients) != 0,
+            HasWaited = (flags & HasWaited) != 0,
             Version = (flags & HasVersion) == 0 ? 0 : (long)input.VarInt(),
         };
     }

@@ -115,8 +115,8 @@ internal sealed class TaskRuns
     private TaskEnd? Commit(IActorContext context, OpenRequest open, CommitTask task)
     {
         // The origin of a program that no longer runs here may have sent it again.
-        OpenRequest? program = task.Program == 0 ? null : _programOf(task.Program);
-        if ((task.Program != 0 && program is null) || (task.Participants.Length > 0 && (IsClosing || !task.Continues)))
+        RequestOutcome[]? outcomes = OutcomesOf(task.Programs);
+        if (outcomes is null || (task.Participants.Length > 0 && (IsClosing || !task.Continues)))
         {
             _keys.Holds.Release(task.Transaction.Number);
             return TaskEnd.Refusal(TransactionErrors.Conflict);
@@ -132,17 +132,30 @@ internal sealed class TaskRuns
             return _transactions.ReplyOf(finished: null);
         }
 
-        RequestOutcome? outcome = program is null ? null : _outcomes.Of(program.Request.Id, Outcomes.EndOf(ProgramState.Done, task.Result));
         if (task.Participants.Length > 0)
-            return Prepares.Prepare(context, transaction, task.Participants, outcome);
+            return Prepares.Prepare(context, transaction, task.Participants, outcomes);
         TaskEnd end = _transactions.Commit(context, transaction);
-        Log(_keys.State.HasWritten || task.HasEffects ? outcome : null);
+        Log(_keys.State.HasWritten || Array.Exists(task.Programs, static program => program.HasEffects) ? outcomes : []);
         return end;
     }
 
-    private void Log(RequestOutcome? ofProgram)
+    /// <returns>Null when one of the programs no longer runs under this leader.</returns>
+    private RequestOutcome[]? OutcomesOf(ProgramResult[] programs)
     {
-        if (ofProgram is { } outcome)
+        RequestOutcome[] outcomes = programs is [] ? [] : new RequestOutcome[programs.Length];
+        for (int at = 0; at < programs.Length; at++)
+        {
+            if (_programOf(programs[at].Ticket) is not { } running)
+                return null;
+            outcomes[at] = _outcomes.Of(running.Request.Id, Outcomes.EndOf(ProgramState.Done, programs[at].Result));
+        }
+
+        return outcomes;
+    }
+
+    private void Log(RequestOutcome[] ofPrograms)
+    {
+        foreach (RequestOutcome outcome in ofPrograms)
             _outcomes.Log(outcome);
     }
 }

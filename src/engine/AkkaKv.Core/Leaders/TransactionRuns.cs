@@ -83,6 +83,8 @@ internal sealed class TransactionRuns(GroupKeys keys, TransactionLimits limits)
         keys.Holds.Keep(transaction, context.Now);
         KvError? error = Run(context, transaction, task, abortsAtError: task is CommitTask)
             ?? (task is CommitTask { Aborts: false } ? Finish(context, transaction) : null);
+        if (error is null && task is HoldTask && request is { WasBlocked: true } && _results is [var first, ..])
+            _results[0] = first with { HasWaited = true };
         if (error is null)
             return (KvResult<LeaderTransaction>)transaction;
         Abort(transaction, error);
@@ -250,15 +252,13 @@ internal sealed class TransactionRuns(GroupKeys keys, TransactionLimits limits)
             KeyCopy copy = keys.Holds.Find(_found[at].Key) ?? keys.Holds.Take(transaction, _found[at].Key);
             if (!RunStep(context, copy, at, task.Steps[at].Operation).TryGetValue(out OperationResult? result, out KvError? error))
                 return error;
-            if (abortsAtError && task.Steps[at].Operation is CommandOperation { Command: not null }
-                && new Reply(result.Reply) is { Bytes.IsEmpty: false, IsError: true } refusal)
-                return TransactionErrors.Refused(refusal.Text);
+            if (abortsAtError && task.Steps[at].Operation is CommandOperation { Command: not null } && result.IsErrorReply)
+                return TransactionErrors.Refused(new Reply(result.Reply).Text);
             if ((replyBytes += result.Reply.Length) > task.ReplyBytesMax)
                 return RequestErrors.ObjectTooLarge(replyBytes, task.ReplyBytesMax);
             if (transaction.ChangeBytes > _writtenBytesMax || transaction.FilledBytes > limits.Bytes)
                 return TransactionErrors.TooManyWrites(transaction.FilledBytes > limits.Bytes ? limits.Bytes : _writtenBytesMax);
-            bool wakes = task is HoldTask && result.Change is not null && keys.Blocked.Has(copy.Key);
-            _results.Add(wakes ? result with { WakesClients = true } : result);
+            _results.Add(task is HoldTask && copy.HasBlockedClients ? result with { HasBlockedClients = true } : result);
         }
 
         return null;

@@ -119,8 +119,10 @@ internal sealed class CommandRun(IReadOnlyList<Sibling>? found, long nowMillis, 
             Merges &= !IsUnordered || Merging.Allows(operation.Request, before);
             _seeded = operation.Seed == 0 ? _seeded : (operation.Seed, null);
             (state.Resp, state.ReadBytesMax) = (new RespVersion(operation.IsResp3), command.Writes ? null : ReadBytesMax);
-            // A copy would not know the bucket's default lifetime.
-            bool refusesCopy = DefaultExpiryMillis != 0 && TransactionSteps.AsksForCopy(operation.Request);
+
+            // A copy would not know the bucket's default lifetime, nor that a write without a visible change must be stored.
+            bool refusesCopy =
+                (DefaultExpiryMillis != 0 || !state.IsOrdered || state.HasRemains) && TransactionSteps.AsksForCopy(operation.Request);
             Reply reply = refusesCopy ? state.Resp.Null
                 : operation.IsScript ? RunScript(operation.Request)
                 : command.ApplyOrRefuse(state, operation.Request);

@@ -150,8 +150,13 @@ public sealed record OperationResult(ReadOnlyMemory<byte> Reply)
 
     public bool IsStructured { get; init; }
 
-    /// <summary>A hold has changed a key for which clients are blocked.</summary>
-    internal bool WakesClients { get; init; }
+    /// <summary>For a step of a hold: clients were blocked on its key when that was taken.</summary>
+    internal bool HasBlockedClients { get; init; }
+
+    /// <summary>For the first step of a hold: that has waited for another transaction.</summary>
+    internal bool HasWaited { get; init; }
+
+    internal bool IsErrorReply => new Reply(Reply) is { Bytes.IsEmpty: false, IsError: true };
 
     /// <summary>For a write of strong keys in a transaction: their version. Else 0.</summary>
     public long Version { get; init; }

@@ -8,23 +8,30 @@ using AkkaKv.Core.Transactions;
 namespace AkkaKv.Core.Origins;
 
 /// <summary>One attempt of a client's transaction, from its first request to its last response. It has one request at a time.</summary>
-internal sealed class ClientTransaction(ClientTransactions all, TransactionId id, TransactionAttempt attempt)
+/// <param name="shared">Takes the place of the client if several share the transaction; else null.</param>
+internal sealed class ClientTransaction(ClientTransactions all, TransactionId id, TransactionAttempt attempt, SharedCommit? shared)
 {
     // Longer than a script may run.
     private static readonly TimeSpan IdleTimeMax = TimeSpan.FromSeconds(70);
     private static readonly TimeSpan RenewalPeriod = RenewTask.Lease / 3;
 
-    private GroupParts _parts = new(all.Calls, id, attempt);
+    private GroupParts _parts = new(all.Calls, id, attempt) { IsOfSeveralClients = shared is not null };
     private Stage _stage;
+
+    // The attempts that wait for its outcome. Null while it has only one group.
+    private CommitQueue? _queue = shared?.Queue;
 
     // The request without a response; null while the client works.
     private TransactionRequest? _request;
 
-    // The client has it between two requests, and leaves its deferred writes there. Null before the first response that lends it.
+    // The client has it between two requests, and leaves its deferred writes there. Null until a round needs it.
     private Workspace? _workspace;
 
     // The first steps of the present request are deferred writes. An error among their replies aborts.
     private int _deferred;
+
+    // Null until a round of a transaction that will probably use its keys again.
+    private CopyFetch? _fetch;
 
     // The wait and its commands, from the block until a key has woken the client.
     private (BlockedClient Client, TransactionRequest Request, TimeSpan Since)? _blocked;
@@ -63,6 +70,16 @@ internal sealed class ClientTransaction(ClientTransactions all, TransactionId id
     // A script that is alone defers its writes too, but only in its first attempt.
     private bool DefersAlone => attempt is { MayShare: false, IsRepeated: false, IsInteractive: true };
 
+    // The writes on a copy are deferred, and only an attempt that may share runs again if one of them fails.
+    private bool WantsCopies => attempt.MayShare && (attempt.IsInteractive || shared is not null) && !_parts.OnlyWaits;
+
+    private Workspace Workspace => _workspace ??= new(Options.Transactions.WrittenBytesMaxOf(Options.Limits.ValueBytesMax))
+    {
+        DefersWrites = attempt.MayShare || DefersAlone,
+    };
+
+    private GatewayOptions Options => all.Calls.View.Options;
+
     public void OnRequest(IActorContext context, TransactionRequest request)
     {
         Invariant.Require(_request is null, "a transaction has one request at a time", id.Number);
@@ -89,18 +106,19 @@ internal sealed class ClientTransaction(ClientTransactions all, TransactionId id
     public void OnCall(IActorContext context, DraftCall call)
     {
         Invariant.Require(_request is null, "a client calls only between its requests", id.Number);
-        if (_failure is not null || call.Steps.Count == 0 || _workspace is { HasUnsent: true } || _blocked is not null)
+        if (_failure is not null || call.Steps.Count == 0 || _workspace?.HasUnsentBefore(call.Steps) is true || _blocked is not null)
             return;
         _deferred = call.DropsReplies ? call.Steps.Count : 0;
         KvError? error = _parts.Distribute(InPresentPart(call.Steps));
         if (error is null && (_parts.OnlyAsked() is not { } only || !HoldRound.TryAtOnce(context, _parts, only, out error)))
             return;
         _idleSince = context.Now;
+        _workspace?.Copies?.OnSent(call.Steps);
         if (error is null)
         {
             _failure = RefusalOfDeferred();
-            _workspace?.WakingPart = _parts.WakingPart;
-            call.Ran(_parts.RepliesFrom(0));
+            _workspace?.Learn(_parts.Blocked);
+            call.Ran(_parts.RepliesOf(..));
             return;
         }
 
@@ -132,6 +150,11 @@ internal sealed class ClientTransaction(ClientTransactions all, TransactionId id
 
     public void OnTick(IActorContext context)
     {
+        shared?.OnTick(context);
+        if (_stage == Stage.Ended)
+            return;
+        if (_queue is not null)
+            all.Queues.OnTick(context, _queue);
         if (_stage is Stage.Idle or Stage.Failed && context.Now - _idleSince > IdleTimeMax)
         {
             End(context, TransactionErrors.Conflict);
@@ -159,11 +182,14 @@ internal sealed class ClientTransaction(ClientTransactions all, TransactionId id
             needsNone = all.LeaderOf(context, attempt.Keys[at])?.Leader == context.Self.Node;
         if (needsNone && context.Shared.Find<Leaderships>() is { HaveParked: true })
             (_parts, needsNone) = (new GroupParts(all.Calls, id, attempt) { OnlyWaits = true }, false);
-        Run(context, needsNone ? [] : [.. attempt.Keys.Select(static key => new TransactionStep(key, Command: null))], isOrdered: true);
+        Run(context, needsNone ? [] : [.. attempt.Keys.Select(TransactionStep.Taking)], isOrdered: true);
     }
 
     private void Run(IActorContext context, IReadOnlyList<TransactionStep> steps, bool isOrdered)
     {
+        _workspace?.Copies?.OnSent(steps);
+        if (_fetch is not null || (steps.Count > 0 && WantsCopies))
+            steps = (_fetch ??= new CopyFetch(all, attempt)).AddTo(context, steps, Workspace);
         if (!TryDistribute(context, steps))
             return;
         if (attempt.CallsDrafts && _parts.OnlyAsked() is { } only && HoldRound.TryAtOnce(context, _parts, only, out KvError? error))
@@ -177,14 +203,11 @@ internal sealed class ClientTransaction(ClientTransactions all, TransactionId id
         if (EndsByError(context, error))
             return;
         if (_parts.OnlyWaits)
-            _parts = new GroupParts(all.Calls, id, attempt);
-        GatewayOptions options = all.Calls.View.Options;
-        _workspace ??= new Workspace(options.Transactions.WrittenBytesMaxOf(options.Limits.ValueBytesMax))
-        {
-            DefersWrites = attempt.MayShare || DefersAlone,
-        };
-        _workspace.WakingPart = _parts.WakingPart;
-        ReadOnlyMemory<byte>[] replies = _request!.Action == TransactionAction.Begin ? [] : _parts.RepliesFrom(_deferred);
+            _parts = new GroupParts(all.Calls, id, attempt) { IsOfSeveralClients = shared is not null };
+        Workspace.Learn(_parts.Blocked);
+        _fetch?.Take(_parts.Results, Workspace);
+        ReadOnlyMemory<byte>[] replies =
+            _request!.Action == TransactionAction.Begin ? [] : _parts.RepliesOf(_deferred..^(_fetch?.Count ?? 0));
         Respond(context, Stage.Idle, new TransactionResponse(Error: null) { Replies = replies, Workspace = _workspace });
     }
 
@@ -195,18 +218,16 @@ internal sealed class ClientTransaction(ClientTransactions all, TransactionId id
         if (!TryDistribute(context, request.Steps))
             return;
         _deferred = needsReplies ? _deferred : _parts.Results.Length;
-        GroupPart? ofProgram = attempt.Origin is { } program ? _parts.PartOf(program.Key) : null;
-        ofProgram?.IsWritten = true;
-        var commit = new TransactionCommit(_parts, all.Settlements, End)
-        {
-            OfProgram = ofProgram,
-            Result = request.Result,
-            HasEffects = request.HasEffects,
-        };
+        if (shared is null)
+            AddProgram(request);
+        else
+            shared.ForEachCommit(AddProgram);
+        _parts.ReleaseUnused(context, _workspace?.Copies);
+        var commit = new TransactionCommit(_parts, all, End);
 
         // Only the reply to a hold shows whether blocked clients come between the deferred writes of two parts.
         bool isShared = _workspace is { IsShared: true } && _parts.Results.Length > 0;
-        if (_parts.All is [{ HasHolds: false } only] && ofProgram is null && !isShared && (!needsReplies || _deferred == 0))
+        if (_parts.All is [{ HasHolds: false, Programs: [] } only] && !isShared && (!needsReplies || _deferred == 0))
         {
             _stage = Stage.Committing;
             commit.Execute(context, only, abortsAtError: !needsReplies);
@@ -222,16 +243,19 @@ internal sealed class ClientTransaction(ClientTransactions all, TransactionId id
         }
     }
 
+    private void AddProgram(TransactionRequest commit)
+    {
+        if (commit.Attempt.Origin is { } program)
+            _parts.AddProgram(program, commit.Result, commit.HasEffects);
+    }
+
     private void HoldAllAndCommit(IActorContext context, TransactionCommit commit)
     {
-        // An inquiry prevents a prepare by ending its holds, so each group needs one.
-        if (commit.OfProgram is { HasHolds: false, Steps: [] } bare)
-            GroupParts.AddHold(bare, attempt.Origin!.Key);
-
-        // Each written group must stop the reads of its changes before another group lets go of a key.
+        // An inquiry prevents a prepare by ending its holds, so each group needs one. And each written group must stop the reads of its
+        // changes before another group lets go of a key.
         foreach (GroupPart part in _parts.All)
         {
-            if (_parts.All.Count > 1 && part is { IsWritten: true, KnowsOfOthers: false, Steps: [], LastKey: { } held })
+            if (part is { IsWritten: true, KnowsOfOthers: false, Steps: [], LastKey: { } held } && (_parts.All.Count > 1 || !part.HasHolds))
                 GroupParts.AddHold(part, held);
         }
 
@@ -271,14 +295,18 @@ internal sealed class ClientTransaction(ClientTransactions all, TransactionId id
     {
         Invariant.Require(_blocked is null, "a blocked client only waits", id.Number);
         bool isRange = steps is [var only] && HeldRanges.IsRange(only.Command);
-        List<TransactionStep>? earlier = _workspace is { HasUnsent: true } && !isRange ? _workspace.TakeUnsent() : null;
+        List<TransactionStep>? earlier = isRange ? null : _workspace?.TakeUnsent(_request!.Action == TransactionAction.Run ? steps : null);
         (_stage, _deferred) = (Stage.Running, earlier?.Count ?? 0);
         steps = InPresentPart(steps);
         earlier?.AddRange(steps);
-        if ((_workspace?.Refusal ?? _parts.Distribute(earlier ?? steps)) is not { } invalid)
-            return true;
-        End(context, invalid);
-        return false;
+        if ((_workspace?.Refusal ?? _parts.Distribute(earlier ?? steps)) is { } invalid)
+        {
+            End(context, invalid);
+            return false;
+        }
+
+        _queue ??= _parts.All.Count > 1 ? all.Queues.Open(context, attempt) : null;
+        return true;
     }
 
     private IReadOnlyList<TransactionStep> InPresentPart(IReadOnlyList<TransactionStep> steps)
@@ -294,7 +322,7 @@ internal sealed class ClientTransaction(ClientTransactions all, TransactionId id
     /// <param name="error">That of a round of holds; null when each step has its result.</param>
     private bool EndsByError(IActorContext context, KvError? error)
     {
-        if ((error ??= _parts.WakingPart < _workspace?.Part ? TransactionErrors.MustRunAlone : null) is not null)
+        if ((error ??= _parts.Blocked?.WakingPart < _workspace?.Part ? TransactionErrors.MustRunAlone : null) is not null)
             End(context, error);
         else if (RefusalOfDeferred() is { } refusal)
             ConfirmAndEnd(context, refusal);
@@ -307,15 +335,15 @@ internal sealed class ClientTransaction(ClientTransactions all, TransactionId id
     private void ConfirmAndEnd(IActorContext context, KvError refusal)
     {
         _stage = Stage.Committing;
-        new TransactionCommit(_parts, all.Settlements, End) { Refusal = refusal }.Begin(context);
+        new TransactionCommit(_parts, all, End) { Refusal = refusal }.Begin(context);
     }
 
     private KvError? RefusalOfDeferred()
     {
         for (int at = 0; at < _deferred; at++)
         {
-            if (new Reply(_parts.Results[at].Reply) is { Bytes.IsEmpty: false, IsError: true } refusal)
-                return TransactionErrors.Refused(refusal.Text);
+            if (_parts.Results[at].IsErrorReply)
+                return TransactionErrors.Refused(new Reply(_parts.Results[at].Reply).Text);
         }
 
         return null;
@@ -344,20 +372,25 @@ internal sealed class ClientTransaction(ClientTransactions all, TransactionId id
         if (_stage is Stage.Running or Stage.Committing && error?.Code == KvErrorCode.PreconditionFailed)
             all.OnConflict(context);
         bool isAborted = error?.Outcome == KvOutcome.NotAttempted;
-        context.Count(Counter.TransactionsAborted, isAborted && _blocked is null && _ready is null ? 1 : 0);
-        context.Count(Counter.TransactionsCommitted, error is null ? 1 : 0);
-        context.Count(Counter.QuorumFailures, error?.Code == KvErrorCode.QuorumNotReached ? 1 : 0);
+        int committed = error is null ? shared?.Turns ?? 1 : 0;
+        if (!isAborted || (_blocked is null && _ready is null))
+            ClientTransactions.CountEnd(context, error, committed);
         Respond(context, Stage.Ended, new TransactionResponse(error)
         {
-            Replies = error is null ? _parts.RepliesFrom(_deferred) : [],
+            Replies = error is null ? _parts.RepliesOf(_deferred..) : [],
             Changes = isAborted ? [] : _parts.Changes.All,
         });
+        if (_queue is not null)
+            all.Queues.OnEnded(context, _queue, committed);
     }
 
     private void Respond(IActorContext context, Stage next, TransactionResponse response)
     {
-        if (_request is not null)
-            context.Send(_request.ReplyTo, response);
+        TransactionRequest? request = _request;
         (_stage, _request, _idleSince) = (next, null, context.Now);
+        if (shared is not null)
+            shared.OnResponse(context, response);
+        else if (request is not null)
+            context.Send(request.ReplyTo, response);
     }
 }

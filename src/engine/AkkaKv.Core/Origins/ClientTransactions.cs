@@ -20,10 +20,28 @@ internal sealed class ClientTransactions(LeaderCalls calls)
 
     public Settlements Settlements { get; } = new(calls);
 
+    public CommitQueues Queues => field ??= new(this);
+
+    public SpanningPipelines Pipelines => field ??= new(this);
+
     public int Count => _running.Count;
+
+    /// <summary>The transactions that wait for their prepares.</summary>
+    public int Preparing { get; set; }
+
+    /// <summary>Further transactions in several groups are under way.</summary>
+    public bool ExpectsPrepares => Preparing + Queues.Count + Pipelines.Count > 0;
 
     /// <summary>Asking all groups at once saves round trips. Under contention it leads to deadlocks, and each costs a wait.</summary>
     public bool OrdersHolds(IActorContext context, TransactionAttempt attempt) => attempt.IsRepeated || context.Now < _contendedUntil;
+
+    /// <param name="committed">The attempts that have shared it.</param>
+    public static void CountEnd(IActorContext context, KvError? error, int committed)
+    {
+        context.Count(Counter.TransactionsAborted, error?.Outcome == KvOutcome.NotAttempted ? 1 : 0);
+        context.Count(Counter.TransactionsCommitted, error is null ? committed : 0);
+        context.Count(Counter.QuorumFailures, error?.Code == KvErrorCode.QuorumNotReached ? 1 : 0);
+    }
 
     /// <returns>Null for an invalid key. The request with that key reports the error.</returns>
     public LogRoute? LeaderOf(IActorContext context, EntryKey key) =>
@@ -39,16 +57,22 @@ internal sealed class ClientTransactions(LeaderCalls calls)
             Begin(context, request);
         else if (_running.TryGetValue(request.Attempt.Number, out ClientTransaction? running))
             running.OnRequest(context, request);
+        else if (Queues.Find(request.Attempt.Number) is { } queued)
+            Queues.OnRequest(context, queued, request);
         else
             context.Send(request.ReplyTo, new TransactionResponse(TransactionErrors.Conflict));
     }
 
-    public void OnCall(IActorContext context, DraftCall call) => _running.GetValueOrDefault(call.Number)?.OnCall(context, call);
+    public void OnCall(IActorContext context, DraftCall call) =>
+        (Queues.Find(call.Number) is { Failure: null, Commit: { } shared } ? shared.Transaction : _running.GetValueOrDefault(call.Number))
+            ?.OnCall(context, call);
 
     public void OnAborted(IActorContext context, ulong number)
     {
         _programs.GetValueOrDefault(number)?.IsAborted = true;
         _running.GetValueOrDefault(number)?.OnAborted(context);
+        if (Queues.Find(number) is { } queued)
+            Queues.OnAborted(context, queued);
     }
 
     public void OnWoken(IActorContext context, ClientWoken woken)
@@ -61,6 +85,22 @@ internal sealed class ClientTransactions(LeaderCalls calls)
     {
         foreach (ClientTransaction transaction in _running.Values.ToArray())
             transaction.OnTick(context);
+        Pipelines.OnTick(context);
+    }
+
+    /// <summary>Begins an attempt on this event loop, or lets it wait for a shared commit.</summary>
+    public void RunHere(IActorContext context, TransactionRequest first)
+    {
+        if (!Queues.TryAdd(context, first))
+            Add(context, first.Attempt, shared: null).OnRequest(context, first);
+    }
+
+    /// <param name="shared">Null for the attempt of one client.</param>
+    public ClientTransaction Add(IActorContext context, TransactionAttempt attempt, SharedCommit? shared)
+    {
+        var transaction = new ClientTransaction(this, new TransactionId(context.Self, attempt.Number, attempt.BeganTicks), attempt, shared);
+        _running.Add(attempt.Number, transaction);
+        return transaction;
     }
 
     public void OnEnded(ulong number) => _running.Remove(number);
@@ -72,15 +112,16 @@ internal sealed class ClientTransactions(LeaderCalls calls)
         if ((calls.View.NotServing() ?? Shed(context)) is { } refusal)
             context.Send(request.ReplyTo, new TransactionResponse(refusal));
         else if (request is { Action: TransactionAction.Begin, Attempt: { Program.IsEmpty: false, Keys: [var first, ..] } }
-            && LeaderOf(context, first) is { Leader: { } leader } route && (leader != context.Self.Node || context.Self.Number != 0))
+            && LeaderOf(context, first) is { Leader: { } leader } route && (leader != context.Self.Node || context.Self.Number != 0)
+            && calls.View.MayForward(first.Bucket, request.Attempt.Options))
             Forward(context, request, route);
-        else
+        else if (!BlindWrites.TryJoin(context, this, request))
             RunHere(context, request);
     }
 
     private KvError? Shed(IActorContext context)
     {
-        int count = _running.Count + _programs.Count;
+        int count = _running.Count + _programs.Count + Queues.Count + Pipelines.Count;
         if (count < calls.View.Options.RequestsMax)
             return null;
         context.Count(Counter.ShedRequests);
@@ -99,13 +140,5 @@ internal sealed class ClientTransactions(LeaderCalls calls)
         });
         _programs.Add(request.Attempt.Number, program);
         program.Begin(context, route);
-    }
-
-    private void RunHere(IActorContext context, TransactionRequest request)
-    {
-        TransactionAttempt attempt = request.Attempt;
-        var transaction = new ClientTransaction(this, new TransactionId(context.Self, attempt.Number, attempt.BeganTicks), attempt);
-        _running.Add(attempt.Number, transaction);
-        transaction.OnRequest(context, request);
     }
 }

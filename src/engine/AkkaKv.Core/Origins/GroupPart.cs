@@ -1,3 +1,4 @@
+using AkkaKv.Api;
 using AkkaKv.Core.Groups;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Leaders;
@@ -24,14 +25,20 @@ internal sealed class GroupPart(Group group)
     /// <summary>The leader has run a hold with <see cref="HoldTask.IsSpanning"/>.</summary>
     public bool KnowsOfOthers { get; set; }
 
-    /// <summary>The key of its last step; null before the first.</summary>
+    /// <summary>The key of its last step, or else of a program; null for neither.</summary>
     public StoreKey? LastKey { get; set; }
 
     /// <summary>The leader may have holds or waits of the transaction that no commit has ended.</summary>
     public bool NeedsRelease { get; set; }
 
+    /// <summary>The keys of all its steps so far, if these have only taken keys or asked for copies; else null.</summary>
+    public List<EntryKey>? OnlyTaken { get; set; }
+
     /// <summary>A step has changed a key, or the group records the result of a program.</summary>
     public bool IsWritten { get; set; }
+
+    /// <inheritdoc cref="CommitTask.Programs"/>
+    public ProgramResult[] Programs { get; set; } = [];
 
     /// <summary>The largest that a bucket of its steps asks for.</summary>
     public WriteHolders Holders { get; set; }

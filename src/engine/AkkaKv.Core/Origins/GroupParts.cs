@@ -39,11 +39,17 @@ internal sealed class GroupParts(LeaderCalls calls, TransactionId id, Transactio
 
     public KeyChanges Changes { get; } = new();
 
-    /// <inheritdoc cref="Workspace.WakingPart"/>
-    public int? WakingPart { get; private set; }
+    /// <summary>Null while none of its keys has blocked clients.</summary>
+    public AwaitedKeys? Blocked { get; private set; }
 
     /// <inheritdoc cref="HoldTask.OnlyWaits"/>
     public bool OnlyWaits { get; init; }
+
+    /// <summary>Several clients share the transaction. Each write of a strong key needs a version of its own, so it takes none.</summary>
+    public bool IsOfSeveralClients { get; init; }
+
+    /// <summary>A hold has waited for another transaction.</summary>
+    public bool HasWaited { get; private set; }
 
     /// <summary>The time of each round.</summary>
     public TimeSpan Timeout { get; set; } = attempt.Options.Timeout ?? calls.View.Options.Timeout;
@@ -108,6 +114,9 @@ internal sealed class GroupParts(LeaderCalls calls, TransactionId id, Transactio
                 continue;
             }
 
+            if (key.IsStrong && IsOfSeveralClients)
+                return TransactionErrors.MustRunAlone;
+
             // A strong key has no quorum but the majority.
             Quorum quorum = default;
             if (((key.IsStrong ? null : calls.View.Resolve(name.Bucket, attempt.Options, out quorum)) ?? Count(key)) is { } refusal)
@@ -120,6 +129,14 @@ internal sealed class GroupParts(LeaderCalls calls, TransactionId id, Transactio
         }
 
         return null;
+    }
+
+    /// <summary>Has the group that has taken a program record its result with the commit.</summary>
+    public void AddProgram(ProgramRequest program, ReadOnlyMemory<byte> result, bool hasEffects)
+    {
+        GroupPart part = PartOf(program.Key);
+        part.Programs = [.. part.Programs, new ProgramResult(program.Ticket, result, hasEffects)];
+        (part.IsWritten, part.LastKey) = (true, part.LastKey ?? program.Key);
     }
 
     /// <summary>Lets a group without steps take a key, beside the steps of the request.</summary>
@@ -152,16 +169,20 @@ internal sealed class GroupParts(LeaderCalls calls, TransactionId id, Transactio
     public void Take(GroupPart part, OperationResult[] results)
     {
         Invariant.Require(results.Length == part.Steps.Count, "each step has a result", results.Length);
+        HasWaited |= results is [{ HasWaited: true }, ..];
         for (int at = 0; at < results.Length; at++)
         {
             if (part.Positions[at] == NoPosition)
                 continue;
             TransactionStep step = _steps[part.Positions[at]];
+            part.OnlyTaken = step.IsAhead ? part.OnlyTaken ?? (at == 0 && !part.HasHolds ? [] : null) : null;
+            part.OnlyTaken?.Add(step.Key);
             Results[part.Positions[at]] = results[at];
+            if (results[at].HasBlockedClients)
+                (Blocked ??= new()).Add(step, isChange: results[at].Change is not null);
             if (results[at].Change is not { } kind || step.Command is null)
                 continue;
             part.IsWritten = true;
-            WakingPart = results[at].WakesClients ? Math.Min(step.Part, WakingPart ?? step.Part) : WakingPart;
             Changes.Note(step, kind, results[at].Version);
         }
 
@@ -181,9 +202,10 @@ internal sealed class GroupParts(LeaderCalls calls, TransactionId id, Transactio
         }
     }
 
-    public ReadOnlyMemory<byte>[] RepliesFrom(int first)
+    public ReadOnlyMemory<byte>[] RepliesOf(Range steps)
     {
-        ReadOnlyMemory<byte>[] replies = first == Results.Length ? [] : new ReadOnlyMemory<byte>[Results.Length - first];
+        (int first, int count) = steps.GetOffsetAndLength(Results.Length);
+        ReadOnlyMemory<byte>[] replies = count == 0 ? [] : new ReadOnlyMemory<byte>[count];
         for (int at = 0; at < replies.Length; at++)
             replies[at] = Results[first + at].Reply;
         return replies;
@@ -195,6 +217,19 @@ internal sealed class GroupParts(LeaderCalls calls, TransactionId id, Transactio
         {
             if (part.NeedsRelease)
                 calls.Tell(context, part.Group.Name, new RenewTask(id.Number));
+        }
+    }
+
+    /// <summary>Ends the holds of the groups on which no reply depends, so that the commit need not wait for their confirmation.</summary>
+    public void ReleaseUnused(IActorContext context, ValueCopies? copies)
+    {
+        for (int at = _all.Count - 1; at >= 0 && _all.Count > 1; at--)
+        {
+            if (_all[at] is not { OnlyTaken: { } keys, IsWritten: false, Steps: [] } part
+                || (copies is not null && keys.Exists(copies.IsUsed)))
+                continue;
+            calls.Tell(context, part.Group.Name, new ReleaseTask(id.Number));
+            _all.RemoveAt(at);
         }
     }
 

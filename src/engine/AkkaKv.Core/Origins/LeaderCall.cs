@@ -128,11 +128,11 @@ internal sealed class LeaderCall(LeaderTask task, Action<IActorContext, LeaderCa
         long bytes = task switch
         {
             ProgramTask program => program.Body.Length,
-            CommitTask commit => commit.Result.Length,
+            CommitTask commit => commit.ResultBytes,
             RegisterTask register => register.Bytes,
             _ => 0,
         };
-        foreach (LogStep step in (task as StepsTask)?.Steps ?? (task as BlockTask)?.Steps ?? [])
+        foreach (LogStep step in LeaderTask.StepsOf(task))
             bytes += step.Key.Bytes.Length + (step.Operation?.Bytes ?? 0);
         return (int)Math.Min(bytes, int.MaxValue / 2);
     }

@@ -61,6 +61,8 @@ internal sealed class OriginActor(GatewayOptions options) : Actor
             case DraftCall call: _transactions.OnCall(context, call); break;
             case TransactionRequest request: _transactions.OnRequest(context, request); break;
             case TransactionAborted aborted: _transactions.OnAborted(context, aborted.Number); break;
+            case PipelineHandedOver handed: _transactions.Pipelines.Forwarding.OnHandedOver(context, handed); break;
+            case GatheringDue due: due.Then(context); break;
             case OutboxDue: _sender.Flush(context); break;
             case ClientWoken woken when _relay.TryPassOn(context, woken): break;
             case ClientWoken woken: _transactions.OnWoken(context, woken); break;

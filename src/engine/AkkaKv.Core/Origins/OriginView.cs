@@ -86,6 +86,14 @@ internal sealed class OriginView(GatewayOptions options, RingAdoption adoption, 
         return new(w > group.Majority ? w : 0, quorum.Named.W == Quorums.Each && Ring.HasFarLinks);
     }
 
+    /// <summary>The same for the writes of a bucket; the default if its quorum is invalid.</summary>
+    public WriteHolders HoldersOf(string bucket, RequestOptions request, Group group) =>
+        !StrongNames.IsStrong(bucket) && Resolve(bucket, request, out Quorum quorum) is null ? HoldersOf(quorum, group) : default;
+
+    /// <summary>False if a later leader could confirm a program to its origin without knowing that all groups have their W.</summary>
+    public bool MayForward(string bucket, RequestOptions request) =>
+        Groups.All.Count == 1 || HoldersOf(bucket, request, Groups.All[0]) == default;
+
     /// <summary>The call for commands outside a transaction, with the copies and the holders that their quorum needs.</summary>
     public LeaderCall CallOf(
         StepsTask task, Action<IActorContext, LeaderCall> ended, Group group, in Quorum quorum, RequestOptions request, bool writes,

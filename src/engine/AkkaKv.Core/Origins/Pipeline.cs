@@ -5,6 +5,7 @@ using AkkaKv.Core.Groups;
 using AkkaKv.Core.Kernel;
 using AkkaKv.Core.Leaders;
 using AkkaKv.Core.Operations;
+using AkkaKv.Core.Transactions;
 
 namespace AkkaKv.Core.Origins;
 
@@ -32,7 +33,7 @@ internal sealed class Pipeline(ClientTransactions transactions, OrderedRun run, 
 
     public void Begin(IActorContext context)
     {
-        int count = View.Groups.All.Count > 1 ? SpanningPipeline.CountOf(View, run.Request) : 0;
+        int count = View.Groups.All.Count > 1 ? SpanningPipelines.CountOf(View, run.Request) : 0;
         if (count == 0)
         {
             Send(context);
@@ -40,7 +41,14 @@ internal sealed class Pipeline(ClientTransactions transactions, OrderedRun run, 
         }
 
         TakeSteps(count);
-        new SpanningPipeline(transactions, OnCommitted).Begin(context, run.Request, count, Timeout);
+        var steps = new TransactionStep[count];
+        for (int at = 0; at < count; at++)
+            steps[at] = new TransactionStep(new EntryKey(run.Request.Bucket, Commands[at].Key.Name), Commands[at].Operation);
+        transactions.Pipelines.Add(context, new SpanningRun(steps, run.Request.Options, Timeout, OnCommitted)
+        {
+            ArrivedAt = startedAt,
+            BeganTicks = context.ClusterNow.UtcTicks,
+        });
     }
 
     // After a refusal the first commands run by themselves, so that each gets its own error.

@@ -16,6 +16,14 @@ internal sealed class ProgramCall(LeaderCalls calls, TransactionRequest request,
     /// <summary>Its leader may still commit it. But no further request would come, so here it would keep its keys.</summary>
     public bool IsAborted { get; set; }
 
+    /// <summary>How the program of a call has ended.</summary>
+    public static ProgramState StateOf(LeaderCall call) => call.Outcome switch
+    {
+        CallOutcome.Done when !call.Reply.IsEmpty => (ProgramState)call.Reply.Span[0],
+        CallOutcome.Done or CallOutcome.Unknown => ProgramState.Unknown,
+        _ => ProgramState.Declined,
+    };
+
     public void Begin(IActorContext context, LogRoute route)
     {
         (TransactionAttempt attempt, TimeSpan timeout) = (request.Attempt, calls.View.Options.Timeout);
@@ -25,6 +33,7 @@ internal sealed class ProgramCall(LeaderCalls calls, TransactionRequest request,
         calls.Begin(context, route.Address, new LeaderCall(task, OnEnded)
         {
             Writes = true,
+            Holders = calls.View.HoldersOf(attempt.Keys[0].Bucket, attempt.Options, calls.View.Groups.Of(key)),
             BeginBy = context.Now + timeout,
             Patience = LeaderCalls.PatienceOf(timeout),
         });
@@ -33,13 +42,7 @@ internal sealed class ProgramCall(LeaderCalls calls, TransactionRequest request,
     private void OnEnded(IActorContext context, LeaderCall call)
     {
         OriginView.EndRequest(context, _counted);
-        ProgramState state = call.Outcome switch
-        {
-            CallOutcome.Done when !call.Reply.IsEmpty => (ProgramState)call.Reply.Span[0],
-            CallOutcome.Done or CallOutcome.Unknown => ProgramState.Unknown,
-            _ => ProgramState.Declined,
-        };
-        ended(context, state switch
+        ended(context, StateOf(call) switch
         {
             ProgramState.Done => new TransactionResponse(Error: null) { Result = call.Reply[1..] },
             ProgramState.Declined when !IsAborted => null,

@@ -54,11 +54,12 @@ internal sealed class Settlement(LeaderCalls calls, ulong transaction, LogAddres
         SendToAll(context, Stage.Inquiring, new InquireTask(transaction), OnInquired);
     }
 
-    public void Decide(IActorContext context, bool commits)
+    /// <param name="mayWait">See <see cref="DecideTask.MayWait"/>.</param>
+    public void Decide(IActorContext context, bool commits, bool mayWait = false)
     {
         Invariant.Require(_stage < Stage.Deciding, "a settlement decides once", _stage);
         _mayBeRemembered |= commits;
-        SendToAll(context, Stage.Deciding, new DecideTask(transaction, commits), OnDecided);
+        SendToAll(context, Stage.Deciding, new DecideTask(transaction, commits, mayWait), OnDecided);
     }
 
     private void OnInquired(IActorContext context, LeaderCall call)

@@ -13,7 +13,7 @@ namespace AkkaKv.Core.Origins;
 /// holds, precedes no further hold, and a prepare waits for no other transaction.
 /// </remarks>
 /// <param name="ended">Is called once, with null after a commit.</param>
-internal sealed class TransactionCommit(GroupParts parts, Settlements settlements, Action<IActorContext, KvError?> ended)
+internal sealed class TransactionCommit(GroupParts parts, ClientTransactions all, Action<IActorContext, KvError?> ended)
 {
     private Stage _stage;
 
@@ -43,15 +43,6 @@ internal sealed class TransactionCommit(GroupParts parts, Settlements settlement
 
         Ended,
     }
-
-    /// <summary>The group that has handed the transaction's program to the host; null for a client of this node.</summary>
-    public GroupPart? OfProgram { get; init; }
-
-    /// <inheritdoc cref="CommitTask.Result"/>
-    public ReadOnlyMemory<byte> Result { get; init; }
-
-    /// <inheritdoc cref="CommitTask.HasEffects"/>
-    public bool HasEffects { get; init; }
 
     /// <summary>The error of a command, which aborts the transaction once all groups have confirmed its reads; null for none.</summary>
     public KvError? Refusal { get; init; }
@@ -98,6 +89,7 @@ internal sealed class TransactionCommit(GroupParts parts, Settlements settlement
         if (written > 1)
             _participants = [.. parts.All.Where(Writes).Select(static part => part.Group.Address)];
         _stage = written > 1 ? Stage.Preparing : Stage.Writing;
+        all.Preparing += _stage == Stage.Preparing ? 1 : 0;
         foreach (GroupPart part in parts.All)
         {
             if (Writes(part))
@@ -113,9 +105,7 @@ internal sealed class TransactionCommit(GroupParts parts, Settlements settlement
         Continues = part.HasHolds,
         WithoutContext = WithoutContext,
         Participants = _participants,
-        Program = part == OfProgram ? parts.Attempt.Origin!.Ticket : 0,
-        Result = part == OfProgram ? Result : default,
-        HasEffects = part == OfProgram && HasEffects,
+        Programs = Refusal is null ? part.Programs : [],
         Aborts = Refusal is not null,
     };
 
@@ -166,10 +156,11 @@ internal sealed class TransactionCommit(GroupParts parts, Settlements settlement
             return;
         }
 
+        all.Preparing -= _stage == Stage.Preparing ? 1 : 0;
         if (_hasUnknownPrepare && error is null)
         {
             _stage = Stage.Inquiring;
-            settlements.Add(parts.Id.Number, _participants, OnInquired).Inquire(context);
+            all.Settlements.Add(parts.Id.Number, _participants, OnInquired).Inquire(context);
             return;
         }
 
@@ -177,7 +168,7 @@ internal sealed class TransactionCommit(GroupParts parts, Settlements settlement
         bool hasPrepared = _stage == Stage.Preparing;
         parts.Release(context);
         if (hasPrepared)
-            settlements.Add(parts.Id.Number, _participants).Decide(context, commits: error is null);
+            all.Settlements.Add(parts.Id.Number, _participants).Decide(context, commits: error is null, all.ExpectsPrepares);
         End(context, error);
     }
 

@@ -79,6 +79,9 @@ internal sealed class Leader
     /// <summary>A member has restarted or copied a snapshot, so it knows nothing of the applied entries. The host resets this.</summary>
     public bool HasRestartedMember { get; set; }
 
+    /// <summary>The end of this pass may append a no-op, so the host must first propose all that it has.</summary>
+    public bool OwesNoOp => Array.Exists(_others, static one => one is { Responder.NeedsAdmission: true, AdmissionIndex: 0 });
+
     /// <summary>The leader gives up after waiting so long for a majority, for its disk, or for its replicas.</summary>
     public TimeSpan Patience => IsBusy ? Options.BusyTimeout : Options.QuorumTimeout;
 

@@ -280,9 +280,14 @@ internal sealed class HostedMember
         uint candidates = leader.HoldersOf(Raft.Log.Commit, isSynced: false) & (isUnfit ? _reachable : withSpace);
         isUnfit |= context.Store.IsFull && Raft.IsMajority(withSpace);
         if (requests.NeedsNewTerm)
+        {
             Raft.Resign();
+        }
         else if (handover.Choose(context.Now, _node.Ring, isUnfit, candidates) is { } successor)
+        {
+            requests.ProposeEntry(context);
             leader.TransferTo(successor);
+        }
     }
 
     private void RunEffects(IActorContext context, IReadOnlyList<RaftEffect> effects)

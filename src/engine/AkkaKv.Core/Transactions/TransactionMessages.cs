@@ -39,6 +39,11 @@ public readonly record struct TransactionStep(EntryKey Key, CommandOperation? Co
 {
     /// <summary>See <see cref="Workspace.Part"/>.</summary>
     internal int Part { get; init; }
+
+    /// <summary>It takes a key or its copy ahead of a use, and no client gets its reply.</summary>
+    internal bool IsAhead { get; init; }
+
+    internal static TransactionStep Taking(EntryKey key) => new(key, Command: null) { IsAhead = true };
 }
 
 /// <summary>What a <see cref="TransactionRequest"/> does with its steps.</summary>

@@ -44,8 +44,8 @@ internal static class LeaderTasks
     /// <summary>The client's bytes in the task.</summary>
     public static long BytesOf(LeaderTask task)
     {
-        long bytes = (task as ProgramTask)?.Body.Length ?? (task as CommitTask)?.Result.Length ?? (task as RegisterTask)?.Bytes ?? 0;
-        foreach (LogStep step in (task as StepsTask)?.Steps ?? (task as BlockTask)?.Steps ?? [])
+        long bytes = (task as ProgramTask)?.Body.Length ?? (task as CommitTask)?.ResultBytes ?? (task as RegisterTask)?.Bytes ?? 0;
+        foreach (LogStep step in LeaderTask.StepsOf(task))
             bytes += step.Operation?.Bytes ?? step.Key.Bytes.Length;
         return bytes;
     }
@@ -73,6 +73,7 @@ internal static class LeaderTasks
             case DecideTask decide:
                 Pack(ref writer, Kind.Decide, decide.Transaction);
                 writer.Flag(decide.Commits);
+                writer.Flag(decide.MayWait);
                 break;
             case LocateTask locate:
                 writer.Count((int)Kind.Locate);
@@ -90,6 +91,8 @@ internal static class LeaderTasks
                 writer.Block(program.Body.Span);
                 writer.Fixed((ulong)program.BeganTicks);
                 writer.Flag(program.IsRepeated);
+                Pack(ref writer, program.Steps);
+                writer.Flag(program.AbortsAtError);
                 break;
             case RegisterTask register:
                 writer.Count((int)Kind.Register);
@@ -111,12 +114,16 @@ internal static class LeaderTasks
     {
         Kind.Locate => new LocateTask(reader.Flag()),
         Kind.Inquire => new InquireTask(reader.Fixed()),
-        Kind.Decide => new DecideTask(reader.Fixed(), reader.Flag()),
+        Kind.Decide => new DecideTask(reader.Fixed(), reader.Flag(), reader.Flag()),
         Kind.Forget => new ForgetTask(reader.Fixed()),
         Kind.Release => new ReleaseTask(reader.Fixed()),
         Kind.Renew => new RenewTask(reader.Fixed()),
         Kind.Block => new BlockTask(UnpackTransaction(ref reader), UnpackSteps(ref reader, takesWrites: false), reader.Duration()),
-        Kind.Program => new ProgramTask(UnpackKey(ref reader), reader.Bytes(), UnpackInstant(ref reader), reader.Flag()),
+        Kind.Program => new ProgramTask(UnpackKey(ref reader), reader.Bytes(), UnpackInstant(ref reader), reader.Flag())
+        {
+            Steps = UnpackSteps(ref reader, takesWrites: false),
+            AbortsAtError = reader.Flag(),
+        },
         Kind.Register => RegisterMessages.UnpackTask(ref reader),
         Kind.Intent => new IntentTask(new(
             reader.Key(),
@@ -155,9 +162,14 @@ internal static class LeaderTasks
                 writer.Node(voter);
         }
 
-        writer.Number(commit.Program);
-        writer.Block(commit.Result.Span);
-        writer.Flag(commit.HasEffects);
+        writer.Count(commit.Programs.Length);
+        foreach ((ulong ticket, ReadOnlyMemory<byte> result, bool hasEffects) in commit.Programs)
+        {
+            writer.Number(ticket);
+            writer.Block(result.Span);
+            writer.Flag(hasEffects);
+        }
+
         writer.Flag(commit.Aborts);
     }
 
@@ -190,12 +202,18 @@ internal static class LeaderTasks
                 ReplyBytesMax = limit,
                 Continues = own,
                 Participants = UnpackParticipants(ref reader),
-                Program = reader.Number(),
-                Result = reader.Bytes(),
-                HasEffects = reader.Flag(),
+                Programs = UnpackPrograms(ref reader),
                 Aborts = reader.Flag(),
             },
         };
+    }
+
+    private static ProgramResult[] UnpackPrograms(ref PackedReader reader)
+    {
+        ProgramResult[] programs = reader.ArrayOf<ProgramResult>();
+        foreach (ref ProgramResult program in programs.AsSpan())
+            program = new(reader.Number(), reader.Bytes(), reader.Flag());
+        return programs;
     }
 
     private static LogAddress[] UnpackParticipants(ref PackedReader reader)

@@ -60,6 +60,8 @@ internal sealed class NodeTransaction(
     public async ValueTask<KvResult<ReadOnlyMemory<byte>[]>> RunAsync(IReadOnlyList<CommandStep> steps)
     {
         TransactionStep[] all = StepsOf(steps);
+        if (_workspace?.TryRun(all) is { } ofCopies)
+            return ofCopies;
         return CallDrafts(all, dropsReplies: false)
             ?? RepliesOf(await AskAsync(RequestOf(TransactionAction.Run, all), CancellationToken.None));
     }

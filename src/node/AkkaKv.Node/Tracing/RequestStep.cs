@@ -81,14 +81,14 @@ internal readonly record struct RequestStep(string Name, StoreKey? Key, Address 
     {
         IsCarriedBy = task => task switch
         {
-            TransactionTask held => held.Transaction.Number == request.Attempt.Number,
-            ProgramTask program => program.Body.Equals(request.Attempt.Program),
+            TransactionTask held when held.Transaction.Number == request.Attempt.Number => true,
+            ProgramTask { Steps: [] } program => program.Body.Equals(request.Attempt.Program),
             _ => request.Steps is [{ Command: { } first }, ..] && Has(task, first),
         },
     };
 
     private static bool Has(LeaderTask task, OrderedOperation operation) =>
-        task is StepsTask { Steps: var steps } && Array.Exists(steps, step => ReferenceEquals(step.Operation, operation));
+        Array.Exists(LeaderTask.StepsOf(task), step => ReferenceEquals(step.Operation, operation));
 
     private static Type ResponseTo(OrderedCall call) =>
         call.Operation is WriteOperation ? typeof(PutResponse) : typeof(GatewayOperationResponse);

@@ -13,7 +13,7 @@ internal static class Atomic
     /// <param name="keys">The keys that the body will probably use.</param>
     /// <param name="body">Runs again after a conflict. It throws a <see cref="RedisException"/> to abort.</param>
     public static ValueTask<Reply> RunAsync(RedisClient client, IEnumerable<EntryKey> keys, Func<ValueTask<Reply>> body) =>
-        new Attempts(client, keys) { IsScript = true }.RunAsync(_ => body());
+        new Attempts(client, keys) { IsInteractive = true }.RunAsync(_ => body());
 
     /// <inheritdoc cref="KeyTransaction.TryDefer"/>
     public static bool TryDefer(RedisClient client, Request request) =>
@@ -34,7 +34,7 @@ internal static class Atomic
                     Subscriptions.RequireChannel(request[1]);
                     transaction.Effects.Add(MessageOf(client, request) ?? (() => publish.RunAsync(client, request)));
                     return 0;
-                case { Name: "keys" or "scan" or "dbsize" or "randomkey" or "flushdb" or "flushall" } when !transaction.MayList:
+                case { Name: "keys" or "scan" or "dbsize" or "randomkey" or "flushdb" or "flushall" } when transaction.IsShared:
                     throw transaction.Fail(RedisException.Of(TransactionErrors.MustRunAlone));
                 case var other: return await ((NodeCommand)other).RunAsync(client, request);
             }

@@ -29,7 +29,10 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys) :
     public bool OnlyReads { get; init; }
 
     /// <inheritdoc cref="AttemptOptions.IsInteractive"/>
-    public bool IsScript { get; init; }
+    public bool IsInteractive { get => field || RunsLua; init; }
+
+    /// <summary>Its body has a script, whose exceptions stop it.</summary>
+    public bool RunsLua { get; init; }
 
     /// <summary>Its body needs replies before its last command, as that of a script does.</summary>
     public bool HasRounds { get; init; }
@@ -55,7 +58,7 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys) :
     {
         OnlyReads = OnlyReads,
         IsLarge = IsLarge,
-        HasRounds = (IsScript || HasRounds) && Program is not null,
+        HasRounds = (IsInteractive || HasRounds) && Program is not null,
         IsWoken = Woken is not null,
         HasOwnOptions = client.Options != RequestOptions.Default,
 
@@ -73,7 +76,7 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys) :
         if (client.Running is { } running)
             return await body(running);
         EntryKey[] distinct = DistinctOf(keys);
-        _options = (client.Forwarded ?? OptionsOf(client)) with { Keys = distinct, IsInteractive = IsScript, UsesPieces = UsesPieces };
+        _options = (client.Forwarded ?? OptionsOf(client)) with { Keys = distinct, IsInteractive = IsInteractive, UsesPieces = UsesPieces };
         using IDisposable? turn = distinct.Length > TransactionLimits.RoundCommandsMax ? await AwaitTurnAsync(distinct.Length) : null;
         (_body, client.Forwarded) = (body, null);
         KvError? error;
@@ -161,7 +164,7 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys) :
             Gate = Node.Gate,
             Limits = Node.Commands.TransactionLimits,
         };
-        if (!options.MayShare && (!IsScript || all.Length == 0))
+        if (!options.MayShare && (!IsInteractive || all.Length == 0))
             return await CommitAsync(transaction);
         if (isOneRequest)
             return await transaction.WriteAsync(Writes!);
@@ -180,7 +183,7 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys) :
     [AsyncMethodBuilder(typeof(ReusingTaskBuilder<>))]
     private async ValueTask<Reply> CommitAsync(KeyTransaction transaction)
     {
-        await RunBodyAsync(transaction);
+        RedisException? ofCommand = await RunBodyAsync(transaction);
         Reply reply = transaction.Result;
         if (transaction.Messages is [_, ..] messages)
             transaction.Result = CommittedMessages.Pack(reply, messages);
@@ -192,27 +195,36 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys) :
             await place.Turn.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         foreach (Func<ValueTask<Reply>> effect in transaction.Effects)
             await Atomic.ReplyOfAsync(effect);
-        return reply;
+        return ofCommand is null ? reply : throw ofCommand;
     }
 
-    private async ValueTask RunBodyAsync(KeyTransaction transaction)
+    /// <returns>The error of the command, such as WRONGTYPE. Like any reply it is true only after the commit. Null for none.</returns>
+    private async ValueTask<RedisException?> RunBodyAsync(KeyTransaction transaction)
     {
         _used.Clear();
+        bool followsOthers = transaction.IsShared;
         try
         {
             (client.Running, client.Database) = (transaction, _database);
             transaction.Result = await _body(transaction);
         }
+        catch (RedisException error) when (_options.MayShare && !RunsLua && !error.EndsTransaction && transaction.Failure is null)
+        {
+            transaction.Result = error.Reply;
+            return error;
+        }
         catch (RedisException error)
         {
-            throw transaction.Fail(error);
+            transaction.Fail(error);
         }
         finally
         {
             client.Running = null;
         }
 
-        if (transaction.Failure is { } failure)
-            throw failure;
+        // The changes of the earlier clients may have caused the failure, and they are dropped now. A stopped script stays stopped.
+        return transaction.Failure is not { } failure ? null
+            : followsOthers && !RunsLua && failure.Refusal is null ? throw RedisException.Of(TransactionErrors.MustRunAlone)
+            : throw failure;
     }
 }

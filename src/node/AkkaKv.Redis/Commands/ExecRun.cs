@@ -26,7 +26,7 @@ internal sealed class ExecRun(RedisClient client, IReadOnlyList<UsedKey> keys, I
         var attempts = new Attempts(client, keys.Select(static used => used.Key))
         {
             OnlyReads = commands.All(static queued => queued.Command is KeyCommand { Writes: false }),
-            IsScript = commands.Any(IsScript),
+            RunsLua = commands.Any(IsScript),
             HasRounds = hasRounds,
             IsLarge = isLarge,
             UsesPieces = HasHeavyKey(),

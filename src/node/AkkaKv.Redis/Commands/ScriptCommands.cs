@@ -52,7 +52,7 @@ internal static class ScriptCommands
         byte[][] arguments = request.Parts[(3 + keys.Length)..];
         return client.Running is { } running
             ? RunAsync(running)
-            : new Attempts(client, FirstKeysOf(client, script, keys)) { IsScript = true, Program = (ProgramKind.Command, [request]) }
+            : new Attempts(client, FirstKeysOf(client, script, keys)) { RunsLua = true, Program = (ProgramKind.Command, [request]) }
                 .RunAsync(RunAsync);
 
         async ValueTask<Reply> RunAsync(KeyTransaction transaction)

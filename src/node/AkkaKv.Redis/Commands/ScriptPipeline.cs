@@ -45,7 +45,7 @@ internal sealed class ScriptPipeline(RedisClient client)
             return Reply.None;
         try
         {
-            return await new Attempts(client, keys) { IsScript = true, Program = (ProgramKind.Scripts, _scripts) }.RunAsync(AttemptAsync);
+            return await new Attempts(client, keys) { RunsLua = true, Program = (ProgramKind.Scripts, _scripts) }.RunAsync(AttemptAsync);
         }
         catch (RedisException error) when (error is { Refusal: null, IsIndeterminate: false })
         {

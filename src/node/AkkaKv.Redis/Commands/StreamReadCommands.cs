@@ -25,7 +25,10 @@ internal static class StreamReadCommands
             reads = [.. read.Ids is [not [(byte)'$']] ? read.Reads : read.ReadsFrom(await RunAsync(client, read.Starts))];
             try
             {
-                return StreamRead.Combine(await RunAsync(client, reads), client.Resp);
+                // The error of one stream must undo the deliveries of the others.
+                Reply[] replies = await RunAsync(client, reads);
+                bool deliversSeveral = request.Name == "xreadgroup" && reads.Length > 1;
+                return StreamRead.Combine(deliversSeveral ? client.Running!.RequireAll(replies) : replies, client.Resp);
             }
             catch (RedisException error) when (error.Reply.IsWrongType && request.Name == "xread" && read.Ids is [[(byte)'$']])
             {

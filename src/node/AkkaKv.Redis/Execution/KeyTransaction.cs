@@ -58,8 +58,8 @@ internal sealed class KeyTransaction(ICommandTransaction core, AttemptOptions op
     /// <summary>It has a command that needs pieces, or many writes of one key. It is alone.</summary>
     public bool UsesPieces => options.UsesPieces;
 
-    /// <summary>False when a listing could miss an earlier transaction, or wait for one behind the holds of this one.</summary>
-    public bool MayList => !core.IsShared;
+    /// <summary>It has the commands of an earlier transaction. A listing could miss these, or wait behind the holds of this one.</summary>
+    public bool IsShared => core.IsShared;
 
     /// <summary>Its way to collections of any size.</summary>
     public LargeCollections Large => new(this);
