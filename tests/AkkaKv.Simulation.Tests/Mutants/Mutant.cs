@@ -99,7 +99,16 @@ public sealed record Mutant(string Name, string Promise, WorldSeams Seams)
         OfBackup("writes the manifest of a backup in place", disk => new WritesTheManifestInPlace(disk)),
         OfBackup("deletes a failed backup in any order", disk => new KeepsTheManifest(disk)),
         new("restores a key without its context", RestoreDrill.Promise, new WorldSeams { RestoreContext = _ => null }),
-        new("keeps the writer id of a restored directory", Dots, new WorldSeams { Store = options => options with { RenewWriter = false } }),
+
+        // The peers' marks are a second defence, so the mutant lacks that too. A dot repeats only if it was reserved after the backup.
+        new("keeps the writer id of a restored directory", Dots, DirectoryMutants.ForgetsMarks with
+        {
+            Store = options => options with { RenewWriter = false },
+            Shape = shape => shape with { DotsPerBlock = 1, Durability = Durability.Always, LostDisksMax = 1 },
+        })
+        {
+            Scenario = options => options with { Ids = Occurrence.Never, Faults = [FaultKind.Restore] },
+        },
         OfActor("does not update its Merkle tree", Agreement, ActorRole.Replica, () => new LeavesTreeAsItWas()),
         OfActor("compares no replicas", Agreement, ActorRole.AntiEntropy, () => new ComparesNothing()),
         OfActor("compares replicas and moves nothing", Agreement, ActorRole.AntiEntropy, () => new MovesNothing()),

@@ -15,6 +15,7 @@ internal sealed class ScriptHost(SimWorld world)
     private readonly RandomSource _random = world.Streams.Of("scripts");
     private readonly List<(BookingStep[] Steps, TransactionAttempt Attempt)> _scripts = [];
     private readonly HashSet<NodeLifecycle> _serving = [];
+    private RequestOptions? _options;
 
     private delegate void Ending(OperationOutcome outcome, KvError? error, ReadOnlyMemory<byte> result);
 
@@ -28,6 +29,8 @@ internal sealed class ScriptHost(SimWorld world)
             [.. steps.Select(static step => step.Account).Distinct().OrderBy(static one => one.Index).Take(_random.Of(1, 2, 4))];
         attempt = attempt with
         {
+            // Only attempts with equal options share a commit.
+            Options = _options = _random.Chance(0.9) ? _options ?? attempt.Options : attempt.Options,
             Keys = Array.ConvertAll(declared, static one => one.Key),
             IsInteractive = _random.Chance(0.33),
             MayShare = true,
