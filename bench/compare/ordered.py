@@ -32,7 +32,7 @@ COMMANDS = {
 }
 OPERATIONS = ["put", "http-get", "replace", "strong-get", "strong-put", "strong-put-new", "transact-2-buckets"]
 PUSHED = 1000
-JOBS_PER_SECOND = 1000
+JOBS_MIN = 300
 
 # Runs for about so many seconds, and returns the requests a second and the microseconds of processor time for each.
 Load = Callable[[float], tuple[float, float]]
@@ -64,8 +64,11 @@ def operation_load(cluster: Cluster, client: ClientProcess, name: str) -> Load:
 
 
 def job_load(cluster: Cluster) -> Load:
+    rate = 0.0
+
     def run(seconds: float) -> tuple[float, float]:
-        count = int(JOBS_PER_SECOND * seconds)
+        nonlocal rate
+        count = max(int(rate * seconds), JOBS_MIN)
         spent = -transactions.processor_seconds(cluster.resp.processes[0].pid)
         rate = jobs.rate(cluster.resp, count, concurrency=16)
         return rate, 1e6 * (spent + transactions.processor_seconds(cluster.resp.processes[0].pid)) / count
