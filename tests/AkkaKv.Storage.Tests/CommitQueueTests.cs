@@ -27,6 +27,16 @@ public sealed class CommitQueueTests : IDisposable
     }
 
     [Fact]
+    public void A_write_above_the_limit_waits_only_for_a_queue_that_is_more_than_half_full()
+    {
+        var queue = new CommitQueue(bytesMax: 1000);
+
+        (queue.TryReserve(500), queue.TryReserve(2000), queue.TryReserve(1)).ShouldBe((true, true, false));
+        queue.Release(2000);
+        (queue.TryReserve(1), queue.TryReserve(2000), queue.TryReserve(499)).ShouldBe((true, false, true));
+    }
+
+    [Fact]
     public void Writes_of_one_key_keep_their_order()
     {
         for (int i = 0; i < 20; i++)

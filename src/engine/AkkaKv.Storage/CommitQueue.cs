@@ -51,14 +51,14 @@ internal sealed class CommitQueue(long bytesMax)
     /// <summary>The bytes that the disk has space for. They limit the pending bytes too, so that an accepted write has its space.</summary>
     public long BytesLeft { set => Volatile.Write(ref _bytesLeft, value); }
 
-    /// <summary>
-    /// Counts bytes against the limit. A write larger than the limit is admitted when nothing else is pending.
-    /// </summary>
-    /// <returns>False when the limit would be exceeded; nothing is counted then.</returns>
+    /// <summary>Counts bytes against the limit.</summary>
+    /// <remarks>A queue that is half empty takes a write of any size. Otherwise a few small writes could starve a large one.</remarks>
+    /// <returns>False when the write must wait; nothing is counted then.</returns>
     public bool TryReserve(long bytes)
     {
         long before = Interlocked.Add(ref _pendingBytes, bytes) - bytes;
-        if (before == 0 || before + bytes <= Math.Min(bytesMax, Volatile.Read(ref _bytesLeft)))
+        bool hasRoom = before <= bytesMax / 2 || before + bytes <= bytesMax;
+        if (before == 0 || (hasRoom && before + bytes <= Volatile.Read(ref _bytesLeft)))
             return true;
         Release(bytes);
         return false;

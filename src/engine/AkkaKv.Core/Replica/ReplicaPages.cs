@@ -126,9 +126,11 @@ internal sealed class ReplicaPages
     private void OnFolded(IActorContext context, FoldEnded fold)
     {
         _upkeep.OnFolded(context, fold);
+
+        // A waiting change stores the new base too. Behind a write of only that base, a busy store could refuse it after each fold.
+        Deferred.Resume(context, fold.Key);
         if (!fold.WasRefused)
             _records.Change(context, fold.Key, ReplicaChange.NewBase.Instance);
-        Deferred.Resume(context, fold.Key);
     }
 
     private void OnFetched(IActorContext context, FetchEnded fetch)
