@@ -6,7 +6,7 @@ namespace AkkaKv.Core.Leaders;
 /// <summary>A pipeline, from its leader to the origin of that event loop, which sends <see cref="ProgramEnded"/>.</summary>
 internal sealed record PipelineHandedOver(ProgramRequest Program, ProgramTask Task) : Message;
 
-/// <summary>Hands the programs that this node's leaders have taken to its host, which runs each as a transaction of this node.</summary>
+/// <summary>Hands the programs that this node's leaders have taken to its host, and pipelines to its first origin.</summary>
 internal sealed class ProgramHandover(int runningMax)
 {
     private readonly OrderedDictionary<ulong, (Leadership Leader, OpenRequest Open)> _running = [];

@@ -9,7 +9,7 @@ namespace AkkaKv.Core.Origins;
 /// <summary>The transactions of one origin's clients: those that run here, and the programs that run at their leaders.</summary>
 internal sealed class ClientTransactions(LeaderCalls calls)
 {
-    // After a conflict the transactions of this origin take their groups in order for this time.
+    // After a conflict the transactions of this origin take their groups in order for this time, except for its pipelines.
     private static readonly TimeSpan ContentionTime = TimeSpan.FromSeconds(5);
 
     private readonly SortedDictionary<ulong, ClientTransaction> _running = [];

@@ -8,7 +8,7 @@ using AkkaKv.Core.Versions;
 namespace AkkaKv.Core.Origins;
 
 /// <summary>The last change of each key of a transaction, in the order of the first ones.</summary>
-/// <remarks>The scripts of a pipeline share one commit as its <em>parts</em>, and each has its own changes.</remarks>
+/// <remarks>Several scripts may share one commit as its <em>parts</em>, and each has its own changes.</remarks>
 internal sealed class KeyChanges
 {
     private readonly OrderedDictionary<(EntryKey Key, int Part), KeyChange> _byKey = [];

@@ -2,8 +2,8 @@ using AkkaKv.Core.Kernel;
 
 namespace AkkaKv.Core.Transactions;
 
-/// <summary>A whole transaction of a client, which a leader hands to the host of its node for one attempt.</summary>
-/// <param name="Key">Its first key, which belongs to that leader's group.</param>
+/// <summary>A whole transaction of a client, which a leader hands to its node for one attempt.</summary>
+/// <param name="Key">A key of that leader's group.</param>
 /// <param name="Ticket">Names it at the leader.</param>
 public sealed record ProgramRequest(StoreKey Key, ReadOnlyMemory<byte> Body, ulong Ticket)
 {
@@ -30,11 +30,11 @@ public enum ProgramState : byte
     Unknown = 5,
 }
 
-/// <summary>The host asks for the next programs. Without any such request, the node declines them.</summary>
+/// <summary>The host asks for the next programs. Without any such request, the node takes only pipelines.</summary>
 public sealed record NextProgramsRequest(Address ReplyTo) : Message;
 
 /// <param name="Programs">The host makes one attempt of each, and then sends <see cref="ProgramEnded"/>.</param>
 public sealed record NextProgramsResponse(IReadOnlyList<ProgramRequest> Programs) : Message;
 
-/// <summary>From the host to its own node.</summary>
+/// <summary>From the host, or from the origin that has run a pipeline, to its own node.</summary>
 public sealed record ProgramEnded(ulong Ticket, ProgramState State, ReadOnlyMemory<byte> Result) : Message;

@@ -11,7 +11,7 @@ internal static class Atomic
 {
     /// <summary>Runs a body and commits its changes. Inside another transaction it joins that one.</summary>
     /// <param name="keys">The keys that the body will probably use.</param>
-    /// <param name="body">Runs again after a conflict. It throws a <see cref="RedisException"/> to abort.</param>
+    /// <param name="body">See <see cref="Attempts.RunAsync"/>.</param>
     public static ValueTask<Reply> RunAsync(RedisClient client, IEnumerable<EntryKey> keys, Func<ValueTask<Reply>> body) =>
         new Attempts(client, keys) { IsInteractive = true }.RunAsync(_ => body());
 

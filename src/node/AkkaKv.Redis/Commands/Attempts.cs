@@ -69,7 +69,9 @@ internal sealed class Attempts(RedisClient client, IEnumerable<EntryKey> keys) :
     public static AttemptOptions OptionsOf(RedisClient client) => new(client.Options, client.Node.Store.Time);
 
     /// <summary>Runs a body and commits its changes. Inside another transaction it joins that one.</summary>
-    /// <param name="body">Runs again after a conflict. It throws a <see cref="RedisException"/> to abort.</param>
+    /// <param name="body">
+    /// Runs again after a conflict. An error after its first write must end the transaction, as <see cref="KeyTransaction.Fail"/> does.
+    /// </param>
     [AsyncMethodBuilder(typeof(ReusingTaskBuilder<>))]
     public async ValueTask<Reply> RunAsync(Func<KeyTransaction, ValueTask<Reply>> body)
     {
