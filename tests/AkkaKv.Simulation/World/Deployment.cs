@@ -132,7 +132,10 @@ internal sealed class Deployment(SimWorld world)
         foreach (RingMember member in members)
         {
             SimNode other = world.NodeOf(member.Node);
-            bool isSound = !other.IsDead && !other.IsDoubted && !other.IsRotten;
+
+            // An upgrade may leave an absent member out, which then counts as a lost disk.
+            bool mayBeLate = world.Shape.Upgrades && world.Line.Newest.Generation == 0 && !other.IsUp;
+            bool isSound = !other.IsDead && !other.IsDoubted && !other.IsRotten && !mayBeLate;
             remember += other != node && isSound && other.StoreId != 0 && member.StoreId == other.StoreId ? 1 : 0;
         }
 
