@@ -90,6 +90,8 @@ internal sealed class EarlierBookings(SimWorld world, RandomSource random, Bank 
         }
 
         Record(staged, ending == Ending.Acknowledged ? Reach.Majority : random.Of(Reach.One, Reach.Majority));
+        if (ending == Ending.Acknowledged)
+            bank.DependsOn(DecisionRecord.KeyOf(decision.Record));
         if (ending == Ending.Acknowledged && Record(aborted with { IsCommitted = true, Keys = keys }, AnyReach) == Reach.Majority)
         {
             foreach ((StoreKey key, Intent intent) in keys.Zip(intents))

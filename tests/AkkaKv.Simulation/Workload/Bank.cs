@@ -21,7 +21,7 @@ internal sealed class Bank : IWorldObserver
 
     private readonly SimWorld _world;
     private readonly RandomSource _random;
-    private readonly VoterCopies[] _copies;
+    private readonly List<VoterCopies> _copies;
     private readonly HashSet<StoreKey> _unordered = [];
     private readonly HashSet<int> _open = [];
     private string? _excuse;
@@ -32,7 +32,7 @@ internal sealed class Bank : IWorldObserver
         int strong = _random.Of(0, 0, 0, 0, 2, 4);
         AccountKind[] kinds = [AccountKind.Text, AccountKind.List, AccountKind.Text, _random.Of(AccountKind.Text, AccountKind.Stream)];
         Accounts = [.. kinds.Select((kind, at) => new Account(at, KeyOf(at), kind))];
-        _copies = Array.ConvertAll(Accounts, one => VoterCopies.OfOrdered(world, one.Stored));
+        _copies = [.. Accounts.Select(one => VoterCopies.OfOrdered(world, one.Stored))];
         world.Observers.Add(this);
 
         // Other names share other partitions and leaders.
@@ -47,7 +47,7 @@ internal sealed class Bank : IWorldObserver
     public List<Booking> History { get; } = [];
 
     /// <summary>Why later replies are not checked; null while they are.</summary>
-    public string? Excuse => _excuse ??= Array.TrueForAll(_copies, static copies => copies.AreIntact) ? null : Excuses.LostMajority;
+    public string? Excuse => _excuse ??= _copies.TrueForAll(static copies => copies.AreIntact) ? null : Excuses.LostMajority;
 
     /// <summary>A key has had a write without an order. Later replies about it are not checked, but those about the others are.</summary>
     public bool HasUnordered => _unordered.Count > 0;
@@ -68,6 +68,9 @@ internal sealed class Bank : IWorldObserver
     private int? DrawW() => _world.Shape.WritesAlone ? 1
         : _world.Shape.Datacenters is not null && _random.Chance(0.3) ? Quorums.Each
         : _world.Shape.Majority;
+
+    /// <summary>An acknowledged booking is lost with most copies of this key, as with those of an account.</summary>
+    public void DependsOn(StoreKey record) => _copies.Add(VoterCopies.OfOrdered(_world, record));
 
     public static OperationOutcome OutcomeOf(Message? reply, KvError? error) =>
         error is { Outcome: KvOutcome.NotAttempted } ? OperationOutcome.NotAttempted
