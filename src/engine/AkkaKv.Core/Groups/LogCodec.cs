@@ -39,15 +39,7 @@ internal static class LogCodec
         writer.VarInt(entry.Id.Term);
         writer.VarInt((ulong)entry.Id.Index);
         writer.VarInt(previousTerm);
-        writer.VarInt((ulong)entry.Outcomes.Length);
-        foreach ((LogRequestId request, ReadOnlyMemory<byte> reply) in entry.Outcomes)
-        {
-            writer.UInt64(request.Origin);
-            writer.VarInt(request.Number);
-            writer.VarInt(request.DoneBelow);
-            writer.Block(reply.Span);
-        }
-
+        WriteOutcomes(ref writer, entry.Outcomes);
         writer.Block(entry.Body.Span);
         return writer.Written;
     }
@@ -59,8 +51,8 @@ internal static class LogCodec
         (byte version, var kind, int needsSync) = (reader.Byte(), (EntryKind)reader.Byte(), reader.Count(max: 1));
         var id = new EntryId(reader.VarInt(), (long)reader.VarInt());
         var previous = new EntryId(reader.VarInt(), id.Index - 1);
-        List<RequestOutcome> outcomes = reader.List(record.Length, ReadOutcome);
-        var entry = new LogEntry(id, kind, reader.Block(record.Length), [.. outcomes]) { NeedsSync = needsSync == 1 };
+        RequestOutcome[] outcomes = ReadOutcomes(ref reader);
+        var entry = new LogEntry(id, kind, reader.Block(record.Length), outcomes) { NeedsSync = needsSync == 1 };
         bool isValid = reader.IsComplete && version == Version && Enum.IsDefined(kind) && id.Index > EntryId.StartIndex;
         return isValid ? new StoredEntry(previous, entry) : null;
     }
@@ -93,6 +85,20 @@ internal static class LogCodec
         bool isValid = reader.IsComplete && version == Version && head.KeptAfter >= 0 && head.KeptAfter <= applied.Last.Index;
         return isValid ? head : null;
     }
+
+    public static void WriteOutcomes(ref ByteWriter writer, RequestOutcome[] outcomes)
+    {
+        writer.VarInt((ulong)outcomes.Length);
+        foreach ((LogRequestId request, ReadOnlyMemory<byte> reply) in outcomes)
+        {
+            writer.UInt64(request.Origin);
+            writer.VarInt(request.Number);
+            writer.VarInt(request.DoneBelow);
+            writer.Block(reply.Span);
+        }
+    }
+
+    public static RequestOutcome[] ReadOutcomes(ref ByteReader reader) => [.. reader.List(reader.Left, ReadOutcome)];
 
     private static RequestOutcome ReadOutcome(ref ByteReader reader) =>
         new(new LogRequestId(reader.UInt64(), reader.VarInt(), reader.VarInt()), reader.Block(reader.Left));

@@ -39,8 +39,8 @@ internal sealed record PrepareRecord(
         var input = new ByteReader(bytes);
         (byte version, var state, ulong transaction) = (input.Byte(), (PrepareState)input.Byte(), input.UInt64());
         List<LogAddress> participants = input.List(bytes.Length, ReadAddress);
-        List<RequestOutcome> programs = input.List(bytes.Length, ReadOutcome);
-        var record = new PrepareRecord(state, transaction, [.. participants], input.Block(bytes.Length), [.. programs]);
+        RequestOutcome[] programs = LogCodec.ReadOutcomes(ref input);
+        var record = new PrepareRecord(state, transaction, [.. participants], input.Block(bytes.Length), programs);
         return input.IsComplete && version == Version && state is PrepareState.Prepared or PrepareState.Committed ? record : null;
     }
 
@@ -59,15 +59,7 @@ internal sealed record PrepareRecord(
                 output.Text(voter.Name);
         }
 
-        output.VarInt((ulong)Programs.Length);
-        foreach ((LogRequestId request, ReadOnlyMemory<byte> reply) in Programs)
-        {
-            output.UInt64(request.Origin);
-            output.VarInt(request.Number);
-            output.VarInt(request.DoneBelow);
-            output.Block(reply.Span);
-        }
-
+        LogCodec.WriteOutcomes(ref output, Programs);
         output.Block(Writes.Span);
         return output.Written;
     }
@@ -82,9 +74,6 @@ internal sealed record PrepareRecord(
             yield return StoreKey.Of(StoreKey.DecisionBucket, name);
         }
     }
-
-    private static RequestOutcome ReadOutcome(ref ByteReader input) =>
-        new(new LogRequestId(input.UInt64(), input.VarInt(), input.VarInt()), input.Block(input.Left));
 
     private static LogAddress ReadAddress(ref ByteReader input) => new(
         new LogName(input.VarInt(), (ushort)input.Count(ushort.MaxValue)),

@@ -61,7 +61,7 @@ internal sealed class PipelineForwarding(LeaderCalls calls, Action<IActorContext
 
     public void OnHandedOver(IActorContext context, PipelineHandedOver handed)
     {
-        if (!View.IsKnown || View.NotServing() is not null || StepsOf(handed.Task.Steps) is not { } steps)
+        if (View.NotServing() is not null || StepsOf(handed.Task.Steps) is not { } steps)
         {
             OnRan(context, handed.Program, TransactionErrors.MustRunAlone);
             return;
